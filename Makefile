@@ -101,6 +101,7 @@ integration: build ## real processes: clusters, upgrades, restores, schedules, p
 integration-long: build ## drivers, dumps, S3, the console, monitoring, the manual, hostile statements and three real programs
 	go test -count=1 -timeout 30m $(addprefix ./integration/,$(filter-out backup,$(LONG_PACKAGES)))
 	go test -count=1 -timeout 30m ./integration/backup -skip '$(RESTORES)'
+	go test -count=1 -tags postgres18 ./integration/transcript -run '^TestLevel18$$'
 	go test -count=1 -tags apps ./integration/apps -run 'TestApps/(node-pg-migrate|pg-boss|sequelize)'
 
 isolation: setup build ## PostgreSQL's isolation suite, with the sessions on three nodes (SPEC=nowait)
@@ -134,7 +135,7 @@ failover: build ## the profile datacenter: no election under full load, and how 
 
 pg-compare: setup-long ## the SQL transcripts and the drivers against PostgreSQL itself
 	scripts/with-postgres.sh go test -count=1 ./integration/transcript
-	PG_VERSION=18 scripts/with-postgres.sh go test -count=1 -tags postgres18 -run '^Test(Transcripts|LaterRows)$$' ./integration/transcript ./pgsql/syscat
+	PG_VERSION=18 scripts/with-postgres.sh go test -count=1 -tags postgres18 -run '^Test(Transcripts|Level18|LaterRows|Level18Rows)$$' ./integration/transcript ./pgsql/syscat
 	scripts/with-postgres.sh go test -count=1 -run TestTransactionHelpers ./integration/drivers
 	scripts/with-postgres.sh go test -count=1 -skip '^TestWorkloadsWhileLeadersDie$$' ./integration/isolation ./integration/workloads
 	scripts/with-postgres.sh go test -count=1 -skip '^Test(Transcripts|Schedules)$$' ./session
@@ -142,8 +143,9 @@ pg-compare: setup-long ## the SQL transcripts and the drivers against PostgreSQL
 	PG_VERSION=18 scripts/with-postgres.sh go test -count=1 -run '^TestExtensions$$' ./pgsql/syscat
 
 # Both servers work in memory: what is compared does not depend on the disk.
-regress: setup build ## PostgreSQL's regression suite on both (FILE=int4,text REWRITE=1)
-	$(MEMORY) go test -count=1 -timeout 60m -v \
+regress: setup build ## PostgreSQL's regression suite on both (FILE=int4,text REWRITE=1 PG_VERSION=18)
+	$(if $(PG_VERSION),scripts/pg-regress-sources.sh)
+	$(MEMORY) $(if $(PG_VERSION),scripts/with-postgres.sh) go test -count=1 -timeout 60m -v \
 	  ./integration/regress -files "$(FILE)" -report $(CURDIR)/$(BIN)/regress-report.txt $(if $(REWRITE),-rewrite) | grep -v -e '^=== ' -e '^ *--- PASS'
 
 fuzz:

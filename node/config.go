@@ -14,6 +14,7 @@ import (
 	"polyreme/cluster"
 	"polyreme/cluster/trust"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
 	"polyreme/raftlog/atrest"
@@ -41,6 +42,8 @@ type Config struct {
 	Witness bool
 	// Locale is that of the databases of a cluster which the node begins, as libc or ICU names it; "" is C.
 	Locale string
+	// Level is that of the same databases.
+	Level level.Level
 	// ExtensionDir has the control files and scripts of extensions that are only SQL; "" for none.
 	ExtensionDir string
 	// Archive, if not "", becomes the setting polyreme.archive of a cluster that has none.

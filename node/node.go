@@ -21,7 +21,6 @@ import (
 	"polyreme/cluster/trust"
 	"polyreme/console"
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/catalog"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -423,10 +422,7 @@ func (n *Node) genesis() *raftlog.Entry {
 	if n.store.First().SchemaVersion() != 0 {
 		return nil
 	}
-	if n.config.Locale != "" {
-		return replay.GenesisIn(time.Now(), catalog.LocaleNamed(n.config.Locale))
-	}
-	return replay.Genesis(time.Now())
+	return replay.GenesisIn(time.Now(), n.config.Locale, n.config.Level)
 }
 
 // openServers makes what serves clients.

@@ -64,6 +64,7 @@ type Startup struct {
 	PID        uint32            // the number that CancelRequest and pg_backend_pid use
 	RemoteAddr string
 	Role       uint32               // as which it was admitted
+	Proved     string               // the method by which the client has proved who it is, a colon, and that name; "" if it was trusted
 	TLS        *tls.ConnectionState // nil without
 
 	// Wake makes the connection call Deliver as soon as the client is idle. Any

@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/auth/hba"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -91,8 +92,16 @@ func (s *Session) actAs(role uint32) (restore func()) {
 
 // mayMaintain tells why the session's role cannot VACUUM or REINDEX an object.
 func (s *Session) mayMaintain(o *catalog.Object) error {
-	if cat, me := s.authority(); cat.ActsAs(me, o.Owner) || cat.ActsAs(me, cat.Current().Owner) {
+	if cat, me := s.authority(); cat.MayMaintain(me, o) || cat.ActsAs(me, cat.Current().Owner) {
 		return nil
+	}
+	return s.errNoMaintainer(o)
+}
+
+// errNoMaintainer is the error for a role that may not maintain an object.
+func (s *Session) errNoMaintainer(o *catalog.Object) error {
+	if o.Class == catalog.PgClassOID && s.client.Settings().Level.Has(level.Maintain) {
+		return o.Denied()
 	}
 	return pgerr.New(pgerr.InsufficientPrivilege, "must be owner of %s %s", o.Word, o.Name)
 }

@@ -51,8 +51,8 @@ func (s *Session) clusterIndex(cat *catalog.Catalog, r *catalog.Relation, name s
 	switch {
 	case !r.Stored() || r.Foreign != nil:
 		return nil, pgerr.New(pgerr.WrongObjectType, "\"%s\" is not a table or materialized view", r.Name)
-	case !s.owns(r):
-		return nil, pgerr.New(pgerr.InsufficientPrivilege, "must be owner of %s %s", r.Object().Word, r.Name)
+	case !s.mayCluster(r):
+		return nil, s.errNoMaintainer(r.Object())
 	case s.isOthersTemporary(r):
 		return nil, pgerr.New(pgerr.FeatureNotSupported, "cannot cluster temporary tables of other sessions")
 	case name != "":
@@ -81,7 +81,7 @@ func (s *Session) clusterAll(ctx context.Context, p *portal, above *catalog.Inde
 		return i != nil
 	}
 	tables := slices.DeleteFunc(slices.Clone(cat.Relations()), func(r *catalog.Relation) bool {
-		return r.Key != nil || !slices.ContainsFunc(r.Indexes, wanted) || !s.owns(r)
+		return r.Key != nil || !slices.ContainsFunc(r.Indexes, wanted) || !s.mayCluster(r)
 	})
 	return s.takeTurns(ctx, tables, func(r *catalog.Relation) []locks.Item {
 		return appendLocks(nil, cat, r, false, locks.AccessExclusive)
@@ -103,6 +103,9 @@ func (s *Session) clusterTable(ctx context.Context, p *portal, r *catalog.Relati
 func (s *Session) markClustered(ctx context.Context, p *portal, r *catalog.Relation, i *catalog.Index) error {
 	if i.Clustered {
 		return nil
+	}
+	if cat, me := s.authority(); !cat.ActsAs(me, r.Owner) { // the role has MAINTAIN, which is not enough for ALTER TABLE
+		defer s.actAs(r.Owner)()
 	}
 	return s.runPart(ctx, p, alterTable(r, ast.AlterTableCmd{Kind: ast.ATClusterOn, Name: i.Name}))
 }

@@ -40,6 +40,8 @@ var fallibleLists = map[string]func(f *functions, args []types.Value) ([]builtin
 	"pg_event_trigger_ddl_commands":       (*functions).listCommands,
 	"pg_event_trigger_dropped_objects":    (*functions).listDropped,
 	"pg_get_publication_tables":           (*functions).listPublished,
+	"pg_get_tables_of_publications":       (*functions).listAllPublished,
+	"pg_get_sequence_data":                (*functions).listSequenceData,
 	"pg_get_replication_slots":            (*functions).listSlots,
 	"pg_logical_slot_get_changes":         slotChanges(true, false),
 	"pg_logical_slot_get_binary_changes":  slotChanges(true, true),
@@ -101,7 +103,7 @@ func textArray(texts []string) types.Value {
 }
 
 func (s *functions) listSettings([]types.Value) []builtin.Row {
-	all := settings.All()
+	all := settings.All(s.client.Settings().Level)
 	rows := make([]builtin.Row, 0, len(all))
 	for _, p := range all {
 		value, _ := s.client.Settings().Get(p.Name)

@@ -63,6 +63,8 @@ func (f *functions) Fact(name string) types.Value {
 		if replayed := f.manager.config.Replayed; replayed != nil {
 			return types.IntValue(raftlog.Microseconds(replayed()))
 		}
+	case "system_user":
+		return textOrNull(f.start.Proved)
 	case "query":
 		return types.TextValue(f.text)
 	case "client_addr":

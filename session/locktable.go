@@ -7,6 +7,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
@@ -96,6 +97,11 @@ func mayLock(cat *catalog.Catalog, r *catalog.Relation, mode locks.Mode, role, u
 		one = acl.Select
 	case locks.RowExclusive:
 		one |= acl.Insert
+	}
+	if cat.Level.Has(level.Maintain) { // whoever may take a stronger lock may take this one
+		if one |= acl.Maintain | acl.Update | acl.Delete | acl.Truncate; mode <= locks.RowExclusive {
+			one |= acl.Insert
+		}
 	}
 	if cat.Rights(role, r.Object())&one == 0 {
 		return r.Object().Denied()

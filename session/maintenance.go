@@ -68,9 +68,9 @@ func nameOf(r *catalog.Relation) *ast.RangeVar {
 	return &ast.RangeVar{At: ast.NoPos, Schema: r.SchemaName, Name: r.Name}
 }
 
-func (s *Session) owns(r *catalog.Relation) bool {
+func (s *Session) mayCluster(r *catalog.Relation) bool {
 	cat, me := s.authority()
-	return cat.ActsAs(me, r.Owner)
+	return cat.MayMaintain(me, r.Object())
 }
 
 func (s *Session) isOthersTemporary(r *catalog.Relation) bool {

@@ -130,7 +130,8 @@ func (m *Manager) NewSession(ctx context.Context, start pgwire.Startup, r *pgwir
 	var state *settings.State
 	cat, err := db.Catalogs.Newest(ctx)
 	if err = cmp.Or(err, m.Machine.CheckRoom()); err == nil {
-		state, err = login.Settings(cat.Shared, start)
+		cat = m.raised(ctx, db, cat)
+		state, err = login.Settings(cat, start)
 	}
 	if err != nil {
 		db.Release()
@@ -140,7 +141,7 @@ func (m *Manager) NewSession(ctx context.Context, start pgwire.Startup, r *pgwir
 		state = state.Override("default_transaction_read_only", "on").Override("in_hot_standby", "on")
 	}
 	s := &Session{
-		manager: m, db: db, datid: cat.Current().OID, start: start, began: time.Now(), listener: db.Listeners.Listener(start.Wake),
+		manager: m, db: db, datid: cat.Current().OID, start: start, began: time.Now(), levelAsked: cat.Version, listener: db.Listeners.Listener(start.Wake),
 		replicates: login.Replicates(start), defaults: state, reported: state, calls: calls{system: map[string]*plpgsql.Statement{}},
 		statements: map[string]*prepared{}, portals: map[string]*portal{}, cursors: map[string]*cursor{},
 	}

@@ -59,6 +59,7 @@ func (p *portal) keepPlan() {
 
 // Bind implements pgwire.Session.
 func (s *Session) Bind(ctx context.Context, m *pgproto3.Bind, r *pgwire.Reply) error {
+	s.followLevel(ctx)
 	s.timeBatch()
 	if err := s.bind(ctx, m); err != nil {
 		return s.failBatch(ctx, err)

@@ -49,6 +49,7 @@ func (s *Session) Parse(ctx context.Context, name, sql string, params []uint32, 
 		return s.failBatch(ctx, err)
 	}
 	s.begins(sql)
+	s.followLevel(ctx)
 	s.timeBatch()
 	planning, done := s.limitPlanning(ctx, sql)
 	defer done()

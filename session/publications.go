@@ -1,8 +1,11 @@
 package session
 
 import (
+	"slices"
+
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -20,7 +23,35 @@ func (f *functions) listPublished(args []types.Value) (rows []builtin.Row, err e
 		}
 		row := builtin.Row{"relid": types.IntValue(int64(r.OID))}
 		row["qual"], row["attrs"] = cat.PublishedPart(x, r).Values()
+		if row["attrs"].IsNull() && cat.Level.Has(level.Catalogs) { // a subscriber of version 18 would expect generated columns, too
+			row["attrs"] = r.PublishableColumns()
+		}
 		rows = append(rows, row)
 	}
 	return rows, nil
+}
+
+// listAllPublished makes the rows of pg_get_publication_tables with an array of names, as PostgreSQL 16 and later have it. A partition is
+// left out where one of the publications has its changes as those of an ancestor.
+func (f *functions) listAllPublished(args []types.Value) (rows []builtin.Row, err error) {
+	cat, _ := (*Session)(f).authority()
+	listed := map[uint32]bool{}
+	for names := types.ReadArray(args[0].Bytes); names.Next(); {
+		own, err := f.listPublished([]types.Value{names.Elem})
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range own {
+			row["pubid"] = types.IntValue(int64(cat.Rival(&catalog.Entity{Class: catalog.PgPublicationOID, Name: string(names.Elem.Bytes)}).OID))
+			rows, listed[uint32(row["relid"].Int64())] = append(rows, row), true
+		}
+	}
+	return slices.DeleteFunc(rows, func(row builtin.Row) bool {
+		for r := cat.RelationByOID(uint32(row["relid"].Int64())); r.Bound != nil; r = cat.RelationByOID(r.Parents[0]) {
+			if listed[r.Parents[0]] {
+				return true
+			}
+		}
+		return false
+	}), nil
 }

@@ -29,6 +29,7 @@ type Session struct {
 
 	// defaults are the settings the session began with, reported what the client was told.
 	defaults, reported *settings.State
+	levelAsked         uint64   // the version of the schema at which followLevel has looked last
 	reserved           []string // prefixes of parameters that LOAD has taken
 
 	statements map[string]*prepared

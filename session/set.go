@@ -151,7 +151,7 @@ func (s *Session) show(p *portal, name string) error {
 		return nil
 	}
 	var values []string
-	for _, parameter := range settings.All() {
+	for _, parameter := range settings.All(s.client.Settings().Level) {
 		v, err := s.setting(parameter.Name)
 		if err != nil {
 			return err

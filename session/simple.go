@@ -23,6 +23,7 @@ func (s *Session) Query(ctx context.Context, sql string, r *pgwire.Reply) error 
 	defer s.forgetText()
 	sql, err := decodeText(s.client.Settings().Encoding, sql)
 	s.begins(sql)
+	s.followLevel(ctx)
 	s.batchBegan = time.Time{}
 	delete(s.statements, "") // a simple query ends the unnamed statement and portal
 	s.ClosePortal("")

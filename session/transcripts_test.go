@@ -24,9 +24,13 @@ func TestTranscripts(t *testing.T) {
 		}
 		file, want := filepath.Base(name)+".sql", sqltest.Undescribed(string(printed), script)
 		synctest.Test(t, func(t *testing.T) {
-			golden.Compare(t, file, want, sqltest.Transcript(t, sqltest.Start(t, 2).Nodes[0].Config(), file, script))
+			n := sqltest.Start(t, 2).Nodes[0]
+			if sqltest.NeedsLevel18(name) {
+				n.Query(sqltest.RaiseLevel)
+			}
+			golden.Compare(t, file, want, sqltest.Transcript(t, n.Config(), file, script))
 		})
-		if sqltest.NeedsSuperuser(t, name) {
+		if sqltest.NeedsSuperuser(t, name) || sqltest.NeedsLevel18(name) {
 			return
 		}
 		synctest.Test(t, func(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
@@ -219,6 +220,10 @@ func (v *vacuuming) tables(ctx context.Context, list []ast.VacuumRel) (tables, n
 func (v *vacuuming) mayVacuum(r *catalog.Relation) bool {
 	if v.mayMaintain(r.Object()) == nil {
 		return true
+	}
+	if v.client.Settings().Level.Has(level.Maintain) {
+		v.notice(warning(pgerr.Warning, "permission denied to %s \"%s\", skipping it", strings.ToLower(v.tag), r.Name), v.reply)
+		return false
 	}
 	who := "table or database owner"
 	if r.System && slices.Contains(sharedCatalogs, r.Name) {

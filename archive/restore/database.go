@@ -10,6 +10,7 @@ import (
 	"polyreme/archive"
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/plan/admin"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -150,7 +151,7 @@ func (d *Database) describe(conn *sqlite.Conn, cat *catalog.Catalog) error {
 		return !strings.HasPrefix(line, "owner of database ") && !strings.HasPrefix(line, "privileges for database ")
 	}
 	lists, err := largeObjectRights(conn)
-	lists = append(lists, d.Row.ACL, acl.Database.Default(d.Row.Owner))
+	lists = append(lists, d.Row.ACL, acl.Database.Default(level.V15, d.Row.Owner))
 	for _, role := range cat.Roles {
 		named := slices.ContainsFunc(lists, func(l acl.List) bool { return l.Names(role.OID) })
 		if role.OID >= catalog.FirstUserOID && (named || slices.ContainsFunc(admin.Dependents(cat, nil, role.OID), inside)) {
@@ -171,6 +172,6 @@ func largeObjectRights(conn *sqlite.Conn) (lists []acl.List, err error) {
 		if row, err := stmt.Step(); err != nil || !row {
 			return lists, err
 		}
-		lists = append(lists, acl.LargeObject.Default(uint32(stmt.ColumnInt64(0))), types.ACLOf(stmt.Column(1)))
+		lists = append(lists, acl.LargeObject.Default(level.V15, uint32(stmt.ColumnInt64(0))), types.ACLOf(stmt.Column(1)))
 	}
 }

@@ -15,6 +15,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"polyreme/pgsql/level"
 )
 
 const demoText = `Run a cluster of several nodes on this machine, each a process of its own, and
@@ -39,6 +41,7 @@ type demo struct {
 	program string
 	dir     string
 	host    string
+	level   level.Level
 	sql     int // ports of the first node
 	peer    int
 	http    int
@@ -55,6 +58,7 @@ func runDemo(ctx context.Context, args []string, out io.Writer) error {
 	flags.IntVar(&d.sql, "sql-port", 5432, "SQL port of the first node; the others have the next ones")
 	flags.IntVar(&d.peer, "peer-port", 7432, "peer port of the first node")
 	flags.IntVar(&d.http, "http-port", 8432, "HTTP port of the first node")
+	levelVar(flags, &d.level)
 	if err := parse(flags, args); err != nil {
 		return err
 	}
@@ -156,7 +160,7 @@ func nodeName(i int) string { return "n" + strconv.Itoa(i+1) }
 func (d *demo) start(i int) (<-chan struct{}, error) {
 	name := nodeName(i)
 	args := []string{
-		"start", "--data", filepath.Join(d.dir, name), "--name", name, "--log-level", "WARN",
+		"start", "--data", filepath.Join(d.dir, name), "--name", name, "--log-level", "WARN", "--postgres-version", d.level.String(),
 		"--sql-addr", d.addr(d.sql, i), "--peer-addr", d.addr(d.peer, i), "--http-addr", d.addr(d.http, i),
 	}
 	if i > 0 {

@@ -76,6 +76,7 @@ func (s *starting) flags(out io.Writer) *flag.FlagSet {
 		}
 		return nil
 	})
+	levelVar(flags, &config.Level)
 	flags.StringVar(&config.Locale, "locale", "", "how the databases of a new cluster sort text, as en_US.UTF-8 or de-AT (default: C, by code points); without effect later")
 	flags.StringVar(&config.ExtensionDir, "extension-dir", "", "directory with the files of extensions that are only SQL, which superusers may install through this node (default: none)")
 	flags.StringVar(&config.Zone, "zone", "", "where the node stands, as eu-west-1a: the setting polyreme.leader_zones names the zones in which the leader should be")

@@ -9,7 +9,7 @@ import (
 
 	"polyreme/cluster"
 	"polyreme/node"
-	"polyreme/pgsql/settings"
+	"polyreme/pgsql/level"
 	"polyreme/raftlog"
 )
 
@@ -23,7 +23,7 @@ func runVersion(_ context.Context, args []string, out io.Writer) error {
 		revision = "unknown revision"
 	}
 	fmt.Fprintf(out, "polyreme %s (%s, PostgreSQL %s, %s %s/%s, format %d)\n",
-		node.Version, revision, settings.ServerVersion, runtime.Version(), runtime.GOOS, runtime.GOARCH, raftlog.Newest)
+		node.Version, revision, level.V15.ServerVersion(), runtime.Version(), runtime.GOOS, runtime.GOARCH, raftlog.Newest)
 	return nil
 }
 

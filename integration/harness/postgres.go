@@ -35,3 +35,14 @@ func StartPostgres(t testing.TB, version string, settings ...string) string {
 	}
 	return strings.TrimSpace(dsn)
 }
+
+// PostgresBin returns the directory with the programs of a major version of PostgreSQL.
+func PostgresBin(t testing.TB, version string) string {
+	t.Helper()
+	out, err := Run(t, nil, "../../scripts/postgres-bin.sh", version)
+	if err != nil {
+		t.Fatal(out)
+	}
+	lines := strings.Split(strings.TrimSpace(out), "\n")
+	return lines[len(lines)-1]
+}

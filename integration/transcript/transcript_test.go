@@ -28,15 +28,17 @@ func TestTranscripts(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if golden.Oracle() == "" && !sqltest.Describes(string(text)) {
+		if sqltest.NeedsLevel18(name) {
+			continue // TestLevel18 runs it
+		} else if golden.Oracle() == "" && !sqltest.Describes(string(text)) {
 			continue // package session's tests run it, without psql
 		} else if golden.Oracle() != "" && isLater(name) != oracleIsLater {
 			continue // the other version of PostgreSQL writes its answers
 		}
 		t.Run(filepath.Base(name), func(t *testing.T) {
-			golden.Transcript(t, name, run(t, target, script))
+			golden.Transcript(t, name, run(t, "psql", target, script))
 			if !golden.Rewriting() && !sqltest.NeedsSuperuser(t, script) {
-				t.Run(sqltest.Owner, func(t *testing.T) { golden.Transcript(t, name, sqltest.AsPostgres(run(t, owner, script))) })
+				t.Run(sqltest.Owner, func(t *testing.T) { golden.Transcript(t, name, sqltest.AsPostgres(run(t, "psql", owner, script))) })
 			}
 		})
 	}
@@ -46,10 +48,10 @@ func TestTranscripts(t *testing.T) {
 func isLater(script string) bool { return strings.HasPrefix(filepath.Base(script), "18_") }
 
 // run runs a script and returns what psql printed, statements included.
-func run(t *testing.T, dsn, script string) string {
+func run(t *testing.T, psql, dsn, script string) string {
 	t.Helper()
 	out, err := harness.Run(t, []string{"PGOPTIONS=-c timezone=UTC", "PGTZ=UTC", "LC_ALL=C"},
-		"psql", "-X", "-a", "-q", "-d", dsn, "-f", script)
+		psql, "-X", "-a", "-q", "-d", dsn, "-f", script)
 	if err != nil {
 		t.Fatalf("psql: %v\n%s", err, out)
 	}

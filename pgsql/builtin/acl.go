@@ -4,17 +4,18 @@ import (
 	"slices"
 
 	"polyreme/pgsql/auth/acl"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
 // registerACL implements the functions on lists of privileges.
 func registerACL(r *registry) {
-	r.scalar("acldefault_sql", func(_ *Env, a []types.Value) (types.Value, error) {
-		if len(a[0].Bytes) == 0 || acl.Kind(a[0].Bytes[0]).All() == 0 {
+	r.scalar("acldefault_sql", func(e *Env, a []types.Value) (types.Value, error) {
+		if len(a[0].Bytes) == 0 || acl.Kind(a[0].Bytes[0]).All(e.level()) == 0 {
 			return types.Value{}, pgerr.New(pgerr.InternalError, "unrecognized objtype abbreviation: %s", a[0].Bytes)
 		}
-		return types.ACLValue(acl.Kind(a[0].Bytes[0]).Default(uint32(a[1].Int64()))), nil
+		return types.ACLValue(acl.Kind(a[0].Bytes[0]).Default(e.level(), uint32(a[1].Int64()))), nil
 	})
 	r.set("aclexplode", "$1", []string{"grantor", "grantee", "privilege_type", "is_grantable"}, explodeACL)
 	r.scalar("makeaclitem", makeACLItem)
@@ -62,7 +63,7 @@ func makeACLItem(_ *Env, a []types.Value) (types.Value, error) {
 func changeACL(_ *Env, a []types.Value) (types.Value, error) {
 	list, item := types.ACLOf(a[0]), acl.Item{Grantor: uint32(a[1].Int64()), Grantee: uint32(a[3].Int64()), Rights: acl.Rights(a[4].Int64())}
 	if list == nil {
-		list = acl.LargeObject.Default(item.Grantor)
+		list = acl.LargeObject.Default(level.V15, item.Grantor)
 	}
 	if a[2].Bool() {
 		return types.ACLValue(list.With(item)), nil
@@ -79,7 +80,7 @@ func explodeACL(e *Env, a []types.Value) (Rows, error) {
 		return nil, err
 	}
 	for _, i := range types.ACLOf(a[0]) {
-		for one := acl.Insert; one <= acl.AlterSystem; one <<= 1 {
+		for one := acl.Insert; one <= acl.Maintain; one <<= 1 {
 			if i.Rights&one != 0 {
 				rows.rows = append(rows.rows, []types.Value{
 					types.IntValue(int64(i.Grantor)), types.IntValue(int64(i.Grantee)), types.TextValue(one.String()), types.BoolValue(i.Rights&one.Options() != 0),

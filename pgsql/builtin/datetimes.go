@@ -3,6 +3,7 @@ package builtin
 import (
 	"math"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -91,7 +92,7 @@ func registerDates(r *registry) {
 	r.scalar("timestamp_finite", func(_ *Env, a []types.Value) (types.Value, error) {
 		return types.BoolValue(!isInfiniteTime(a[0].Int64())), nil
 	})
-	r.native("($1 IS NOT NULL OR NULL)", "interval_finite")
+	r.native("(substr($1, -1) <> 'y')", "interval_finite") // the storage form of an infinite one is its word
 }
 
 func addToTimestamp(ts int64, i types.Value, negate bool) (types.Value, error) {
@@ -108,6 +109,35 @@ func signed(i types.Value, negate bool) (types.Interval, error) {
 		return span.Neg()
 	}
 	return span, nil
+}
+
+// timeShift is signed for what is added to a time of day.
+func timeShift(i types.Value, negate bool) (types.Interval, error) {
+	if span := types.IntervalOf(i); span.Infinite && negate {
+		return span, pgerr.New(pgerr.DatetimeFieldOverflow, "cannot subtract infinite interval from time")
+	} else if span.Infinite {
+		return span, pgerr.New(pgerr.DatetimeFieldOverflow, "cannot add infinite interval to time")
+	}
+	return signed(i, negate)
+}
+
+// between returns the interval from b to a, which difference gives for finite timestamps.
+func (e *Env) between(a, b int64, difference func(a, b int64) (types.Interval, error)) (types.Value, error) {
+	if span, infinite, err := types.InfiniteSpan(a, b); infinite && e.level().Has(level.InfiniteResults) {
+		return interval(span, err)
+	}
+	return interval(difference(a, b))
+}
+
+func (e *Env) zonedAge(a, b int64) (types.Interval, error) {
+	return types.TimestamptzAge(a, b, e.Types.TimeZone)
+}
+
+func (e *Env) multiplied(i types.Interval, factor float64) (types.Value, error) {
+	if math.IsInf(factor, 0) && e.level().Has(level.InfiniteResults) {
+		return interval(i.MulInfinite(factor))
+	}
+	return interval(i.Mul(factor))
 }
 
 func addToTimestamptz(e *Env, ts int64, i types.Value, negate bool) (types.Value, error) {
@@ -133,21 +163,21 @@ func registerTimestampArithmetic(r *registry) {
 	r.scalar("interval_pl_timestamptz(interval,timestamptz)", func(e *Env, a []types.Value) (types.Value, error) {
 		return addToTimestamptz(e, a[1].Int64(), a[0], false)
 	})
-	r.scalar("timestamp_mi", func(_ *Env, a []types.Value) (types.Value, error) {
-		return interval(types.TimestampSub(a[0].Int64(), a[1].Int64()))
+	r.scalar("timestamp_mi", func(e *Env, a []types.Value) (types.Value, error) {
+		return e.between(a[0].Int64(), a[1].Int64(), types.TimestampSub)
 	})
-	r.scalar("timestamp_age", func(_ *Env, a []types.Value) (types.Value, error) {
-		return interval(types.TimestampAge(a[0].Int64(), a[1].Int64()))
+	r.scalar("timestamp_age", func(e *Env, a []types.Value) (types.Value, error) {
+		return e.between(a[0].Int64(), a[1].Int64(), types.TimestampAge)
 	})
 	r.scalar("timestamptz_age", func(e *Env, a []types.Value) (types.Value, error) {
-		return interval(types.TimestamptzAge(a[0].Int64(), a[1].Int64(), e.Types.TimeZone))
+		return e.between(a[0].Int64(), a[1].Int64(), e.zonedAge)
 	})
 	r.scalar("age(timestamp)", func(e *Env, a []types.Value) (types.Value, error) {
 		today, err := midnight(e)
 		if err != nil {
 			return types.Value{}, err
 		}
-		return interval(types.TimestampAge(today, a[0].Int64()))
+		return e.between(today, a[0].Int64(), types.TimestampAge)
 	})
 	r.scalar("age(timestamptz)", func(e *Env, a []types.Value) (types.Value, error) {
 		today, err := midnight(e)
@@ -157,7 +187,7 @@ func registerTimestampArithmetic(r *registry) {
 		if today, err = types.TimestampToTimestamptz(today, e.Types.TimeZone); err != nil {
 			return types.Value{}, err
 		}
-		return interval(types.TimestamptzAge(today, a[0].Int64(), e.Types.TimeZone))
+		return e.between(today, a[0].Int64(), e.zonedAge)
 	})
 	r.scalar("timestamp_scale", scaleFunction(types.TimestampOID))
 	r.scalar("timestamptz_scale", scaleFunction(types.TimestamptzOID))
@@ -187,7 +217,7 @@ func dateBin(_ *Env, a []types.Value) (types.Value, error) {
 
 func registerTimes(r *registry) {
 	plus := func(t, i types.Value, negate bool) (types.Value, error) {
-		span, err := signed(i, negate)
+		span, err := timeShift(i, negate)
 		if err != nil {
 			return types.Value{}, err
 		}
@@ -200,7 +230,7 @@ func registerTimes(r *registry) {
 		return types.Interval{Micros: a[0].Int64() - a[1].Int64()}.Value(), nil
 	})
 	zoned := func(t, i types.Value, negate bool) (types.Value, error) {
-		span, err := signed(i, negate)
+		span, err := timeShift(i, negate)
 		if err != nil {
 			return types.Value{}, err
 		}
@@ -223,11 +253,11 @@ func registerIntervals(r *registry) {
 		return interval(types.IntervalOf(a[0]).Sub(types.IntervalOf(a[1])))
 	})
 	r.scalar("interval_um", func(_ *Env, a []types.Value) (types.Value, error) { return interval(types.IntervalOf(a[0]).Neg()) })
-	r.scalar("interval_mul", func(_ *Env, a []types.Value) (types.Value, error) {
-		return interval(types.IntervalOf(a[0]).Mul(a[1].Float8()))
+	r.scalar("interval_mul", func(e *Env, a []types.Value) (types.Value, error) {
+		return e.multiplied(types.IntervalOf(a[0]), a[1].Float8())
 	})
-	r.scalar("mul_d_interval", func(_ *Env, a []types.Value) (types.Value, error) {
-		return interval(types.IntervalOf(a[1]).Mul(a[0].Float8()))
+	r.scalar("mul_d_interval", func(e *Env, a []types.Value) (types.Value, error) {
+		return e.multiplied(types.IntervalOf(a[1]), a[0].Float8())
 	})
 	r.scalar("interval_div", func(_ *Env, a []types.Value) (types.Value, error) {
 		return interval(types.IntervalOf(a[0]).Div(a[1].Float8()))
@@ -249,16 +279,26 @@ type sumInterval struct {
 	sum     types.Interval
 	count   int64
 	average bool
+	// infinite counts the infinite ones by their signs. They are not in sum, from which a moving frame could not take them again.
+	infinite [3]int64
 }
 
 func (s *sumInterval) Step(_ *Env, a []types.Value) (err error) {
-	s.sum, err = s.sum.Add(types.IntervalOf(a[0]))
+	if i := types.IntervalOf(a[0]); i.Infinite {
+		s.infinite[1+i.Sign()]++
+	} else {
+		s.sum, err = s.sum.Add(i)
+	}
 	s.count++
 	return err
 }
 
 func (s *sumInterval) Inverse(_ *Env, a []types.Value) (err error) {
-	s.sum, err = s.sum.Sub(types.IntervalOf(a[0]))
+	if i := types.IntervalOf(a[0]); i.Infinite {
+		s.infinite[1+i.Sign()]--
+	} else {
+		s.sum, err = s.sum.Sub(i)
+	}
 	s.count--
 	return err
 }
@@ -267,6 +307,10 @@ func (s *sumInterval) Result(*Env) (types.Value, error) {
 	switch {
 	case s.count == 0:
 		return types.Value{}, nil
+	case s.infinite[0] > 0 && s.infinite[2] > 0:
+		return interval(types.InfiniteInterval(1).Add(types.InfiniteInterval(-1))) // it fails
+	case s.infinite != [3]int64{}:
+		return types.InfiniteInterval(int(s.infinite[2] - s.infinite[0])).Value(), nil
 	case s.average:
 		return interval(s.sum.Div(float64(s.count)))
 	}

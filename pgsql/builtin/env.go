@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/builtin/textsearch"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/spill"
@@ -187,6 +188,8 @@ type Session interface {
 type Catalog interface {
 	// Database is the name of the current one.
 	Database() string
+	// Level is that of the current database.
+	Level() level.Level
 	// Resolve looks up the object that an identifier names: kind is regclass,
 	// regtype, regproc, regprocedure, regoper, regoperator, regnamespace,
 	// regrole or regcollation by its type OID.
@@ -260,4 +263,12 @@ func (e *Env) room(size int) ([]byte, error) {
 func (e *Env) text(b []byte) types.Value {
 	e.scratch = b
 	return types.TextBytes(b)
+}
+
+// level returns that of the database, or the default outside of any.
+func (e *Env) level() level.Level {
+	if e.Catalog == nil {
+		return level.V15
+	}
+	return e.Catalog.Level()
 }

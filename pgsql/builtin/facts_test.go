@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"polyreme/pgsql/builtin/textsearch"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -108,6 +109,8 @@ func (f *facts) Updatable(oid uint32, _ int16, _ bool) int {
 	return 0
 }
 
+func (f *facts) Level() level.Level { return level.V18 }
+
 func (f *facts) IndexMethod(uint32) (name, method string) { return "", "" }
 
 func (f *facts) Fields(types.OID) []types.RecordField { return nil }
@@ -146,7 +149,7 @@ func (f *facts) RelationSize(part string, _ uint32) (int64, bool, error) {
 // TestFacts checks the functions that ask the session and the catalog.
 func TestFacts(t *testing.T) {
 	conn, env := openTest(t)
-	f := &facts{settings: map[string]string{settings.CurrentOID: "10", "work_mem": "4MB", "server_version": "15.99 (Test)"}}
+	f := &facts{settings: map[string]string{settings.CurrentOID: "10", "work_mem": "4MB"}}
 	env.Session, env.Sequences, env.Catalog = f, f, f
 	if err := conn.Exec("INSERT INTO pg_class(oid, relname, relnamespace) VALUES (1259, 'pg_class', 11), (1255, 'pg_proc', 11), (1262, 'pg_database', 11), (9999, 'pg_class', 2200);" +
 		"INSERT INTO pg_description VALUES (20000, 1259, 0, 'a comment'), (20000, 1259, 3, 'a column'), (20000, 1255, 3, 'no column');" +
@@ -155,7 +158,7 @@ func TestFacts(t *testing.T) {
 	}
 	h := &harness{conn: conn, env: env}
 	for _, c := range []struct{ expression, want string }{
-		{"version()", `"PostgreSQL 15.99 (Test) on SQLite, compiled by Go, 64-bit"`},
+		{"version()", `"PostgreSQL 18.6 (Polyreme) on SQLite, compiled by Go, 64-bit"`},
 		{"current_database()", `"shop"`},
 		{"getpgusername()", `"ann"`},
 		{"current_schema()", `"app"`},

@@ -59,7 +59,11 @@ func CompareShifted(e *Env, oid types.OID, key, base, offset types.Value, minus,
 			return 0, err
 		}
 	}
-	return compareShiftedTime(e, oid, key, base, size)
+	order, err := compareShiftedTime(e, oid, key, base, size)
+	if err != nil && size.Infinite { // infinity minus itself leaves the frame open at that end
+		return -side(upper), nil
+	}
+	return order, err
 }
 
 func side(upper bool) int {

@@ -52,7 +52,7 @@ var functionRows = sync.OnceValue(func() []Function {
 	for f := range syscat.Select("pg_proc", columns) {
 		read("", f)
 	}
-	for f := range syscat.SelectLater(columns) {
+	for f := range syscat.Select18("pg_proc", columns) {
 		if f[4] == "a" {
 			aggregates[f[0]] = 'n'
 		}

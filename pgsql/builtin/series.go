@@ -90,7 +90,10 @@ func timeSeries(e *Env, a []types.Value, zoned bool) (Rows, error) {
 			return nil, err
 		}
 	}
-	switch rows.step.Compare(types.Interval{}) {
+	if rows.step.Infinite {
+		return nil, pgerr.New(pgerr.InvalidParameterValue, "step size cannot be infinite")
+	}
+	switch rows.step.Sign() {
 	case 0:
 		return nil, stepZero()
 	case -1:

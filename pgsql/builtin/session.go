@@ -29,9 +29,8 @@ func fact(name string) Scalar {
 }
 
 func registerSession(r *registry) {
-	r.scalar("pgsql_version", needSession("version", func(_ *Env, s Session, _ []types.Value) (types.Value, error) {
-		version, _ := s.Setting("server_version")
-		return types.TextValue("PostgreSQL " + version + " on SQLite, compiled by Go, 64-bit"), nil
+	r.scalar("pgsql_version", needSession("version", func(e *Env, _ Session, _ []types.Value) (types.Value, error) {
+		return types.TextValue("PostgreSQL " + e.level().ServerVersion() + " on SQLite, compiled by Go, 64-bit"), nil
 	}))
 	r.scalar("current_database", needSession("current_database", func(e *Env, _ Session, _ []types.Value) (types.Value, error) {
 		return types.TextValue(e.Catalog.Database()), nil
@@ -68,7 +67,7 @@ func registerSession(r *registry) {
 	registerTransactions(r)
 	registerEncodings(r)
 	r.does(effect.AsksSession, "pg_backend_pid", "set_config_by_name", "timeofday", "pg_xact_status", "pg_postmaster_start_time",
-		"pg_conf_load_time", "inet_client_addr", "inet_client_port", "inet_server_addr", "inet_server_port", "current_query")
+		"pg_conf_load_time", "inet_client_addr", "inet_client_port", "inet_server_addr", "inet_server_port", "current_query", "system_user")
 }
 
 // existing leaves the schemas out that do not exist.
@@ -132,6 +131,7 @@ func registerSettings(r *registry) {
 func registerFacts(r *registry) {
 	r.scalar("pg_postmaster_start_time", fact("server_start_time"))
 	r.scalar("pg_conf_load_time", fact("conf_load_time"))
+	r.scalar("system_user", fact("system_user"))
 	r.scalar("inet_client_addr", fact("client_addr"))
 	r.scalar("inet_client_port", fact("client_port"))
 	r.scalar("inet_server_addr", fact("server_addr"))

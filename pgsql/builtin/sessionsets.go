@@ -30,6 +30,8 @@ var listed = map[string]string{
 	"pg_event_trigger_dropped_objects":    "",
 	"pg_tablespace_databases":             "$1",
 	"pg_get_publication_tables":           "$1",
+	"pg_get_tables_of_publications":       "$1",
+	"pg_get_sequence_data":                "$1",
 	"pg_get_replication_slots":            "",
 	"pg_logical_slot_get_changes":         "$1, $2, $3, $4",
 	"pg_logical_slot_get_binary_changes":  "$1, $2, $3, $4",
@@ -65,6 +67,7 @@ func registerSessionSets(r *registry) {
 		r.set(key, args, columns, listing(key, columns, func(string) types.Value { return types.Value{} }))
 		r.does(effect.AsksSession, key)
 	}
+	r.does(effect.Calls, "pg_get_sequence_data")
 	r.does(effect.AsksLocks, "pg_lock_status")
 	r.does(effect.Calls, "pg_logical_slot_get_changes", "pg_logical_slot_get_binary_changes", "pg_logical_slot_peek_changes", "pg_logical_slot_peek_binary_changes")
 	registerCalled(r, effect.Calls, "pg_create_logical_replication_slot", "pg_create_physical_replication_slot", "pg_drop_replication_slot",

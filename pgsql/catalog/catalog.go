@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 )
 
@@ -60,12 +61,14 @@ const (
 	ForeignKey byte = 'f'
 	Exclusion  byte = 'x'
 	ByTrigger  byte = 't'
+	NotNull    byte = 'n' // from level 18 on; see not_null.go
 )
 
 // Catalog is the schema of the database at one version.
 type Catalog struct {
-	Version uint64 // schema version; every DDL entry makes the next one
-	NextOID uint32 // from which on OIDs are free, where nobody else takes any
+	Version uint64      // schema version; every DDL entry makes the next one
+	NextOID uint32      // from which on OIDs are free, where nobody else takes any
+	Level   level.Level // of the file; see level.go
 
 	schemas   map[uint32]*Schema
 	relations *versioned[uint32, *Relation] // tables, views, sequences and the derived index relations
@@ -137,6 +140,7 @@ type Relation struct {
 	ArrayName   string // its name, unless that is the usual one: Name after an underscore
 	Columns     []*Column
 	Constraints []*Constraint // in the order of creation
+	NotNulls    []*Constraint // the same for those of the kind NotNull, which Constraints lacks
 	Indexes     []*Index      // in the order of creation
 	HadIndexes  bool          // it has none, but relhasindex says so until VACUUM
 	View        *View         // KindView, KindMatview
@@ -189,7 +193,7 @@ type Column struct {
 	Default       string // PostgreSQL expression text; "" none; of a generated column its expression
 	DefaultOID    uint32 // OID of the pg_attrdef row
 	Identity      byte   // 'a' always, 'd' by default, 0
-	Generated     byte   // 's' stored, 0
+	Generated     byte   // 's' stored, Virtual, 0
 	Dropped       bool
 	Physical      string // "" when dropped
 	Collation     uint32
@@ -197,8 +201,13 @@ type Column struct {
 	// Missing is attmissingval, a stored text[] with the value that ADD COLUMN gave to the rows that were there.
 	// It is "" where they got NULL, and MissingUnknown where they got something else than a constant.
 	Missing string
+	// Shown is SQLite's SQL for the value of a column of the system over $1, which is what it stores. It is "" where both are the same.
+	Shown string
 	Heritage
 }
+
+// Virtual is Column.Generated of a virtual generated column. Its values are computed and kept like those of a stored one.
+const Virtual byte = 'v'
 
 // MissingUnknown is a value of Column.Missing.
 const MissingUnknown = "{}"
@@ -220,6 +229,8 @@ type Constraint struct {
 	Deferrable  bool
 	Deferred    bool
 	Validated   bool
+	NotEnforced bool // of a check or a foreign key; it is not Validated either
+	Period      bool // the last column of a temporal key, or of a foreign key to one, is a range
 	NoInherit   bool
 	Parent      uint32 // of a partition's key or foreign key: that of the partitioned table
 	Heritage
@@ -268,6 +279,7 @@ type Index struct {
 	Exact            bool        // of a unique or an excluding one: the keys that need it are under a types.Order.ExactCollation
 	Constraint       uint32      // the constraint that it backs, 0 none
 	Excludes         []types.OID // of an EXCLUDE constraint: the operator of each key
+	Temporal         byte        // PrimaryKey or Unique where the EXCLUDE constraint was declared as such a key, WITHOUT OVERLAPS
 	Parent           uint32      // of a partition's index: the one that it is attached to, 0 none
 	HasSubclass      bool        // of a partitioned table's: it has or had some attached
 	Invalid          bool        // of a partitioned table's: some partitions have none attached yet
@@ -352,6 +364,7 @@ type Type struct {
 	Default     string // PostgreSQL expression text, "" for none
 	DefaultText string // what clients were shown of it when it was set
 	Checks      []*Constraint
+	NotNullBy   *Constraint // the constraint that NotNull is from level 18 on; it is replaced, not changed
 }
 
 // TablePhysical returns the SQLite name of the user table oid.

@@ -56,7 +56,7 @@ func setComment(comments []comment, c comment) []comment {
 // touch.
 func (c *Catalog) with(by *changes, version uint64, nextOID uint32) *Catalog {
 	next := &Catalog{
-		Version: version, NextOID: nextOID, entities: c.entities.with(by.entities),
+		Version: version, NextOID: nextOID, Level: c.Level, entities: c.entities.with(by.entities),
 		schemas: c.schemas, schemaNames: c.schemaNames, Shared: c.Shared, authority: c.authority, grants: c.grants.next(), extensions: c.extensions,
 		relations: c.relations.next(), types: c.types.next(), comments: c.comments.next(),
 		relationNames: c.relationNames.next(), typeNames: c.typeNames.next(),

@@ -130,7 +130,7 @@ func (e *Edit) Type(oid types.OID) *Type {
 // DropType drops a declared type. What uses it is the caller's to drop.
 func (e *Edit) DropType(oid types.OID) {
 	if t := e.peekType(oid); t != nil {
-		for _, k := range t.Checks {
+		for _, k := range t.Constraints() {
 			e.dropComments(PgConstraintOID, k.OID)
 		}
 	}

@@ -28,7 +28,7 @@ func (c *Catalog) addRelation(r *Relation) {
 			c.typeNames.set(objectName{t.Schema, t.Name}, t)
 		}
 	}
-	for _, k := range r.Constraints {
+	for k := range r.AllConstraints {
 		name := objectName{r.Schema, k.Name}
 		c.constraintHome.set(k.OID, r.OID)
 		c.constraintUses.set(name, c.constraintUses.get(name)+1)
@@ -64,7 +64,7 @@ func (c *Catalog) removeRelation(r *Relation) {
 	for _, t := range r.Triggers {
 		c.constraintHome.drop(t.OID)
 	}
-	for _, k := range r.Constraints {
+	for k := range r.AllConstraints {
 		c.constraintHome.drop(k.OID)
 		name := objectName{r.Schema, k.Name}
 		if n := c.constraintUses.get(name); n > 1 {
@@ -125,6 +125,10 @@ func (r *Relation) clone() *Relation {
 		copied.Columns = slices.Clone(k.Columns)
 		copied.RefColumns = slices.Clone(k.RefColumns)
 		c.Constraints[i] = &copied
+	}
+	c.NotNulls = nil
+	for _, k := range r.NotNulls {
+		c.NotNulls = append(c.NotNulls, new(*k))
 	}
 	c.Indexes = make([]*Index, len(r.Indexes))
 	for i, index := range r.Indexes {

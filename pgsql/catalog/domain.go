@@ -133,7 +133,7 @@ func (c *Catalog) DomainViolated(r *Relation, physical string) (*Column, *Constr
 // DomainCheck returns a constraint of a domain and the domain, or nil.
 func (c *Catalog) DomainCheck(oid uint32) (*Type, *Constraint) {
 	for _, t := range c.Types() {
-		for _, k := range t.Checks {
+		for _, k := range t.Constraints() {
 			if k.OID == oid {
 				return t, k
 			}
@@ -179,25 +179,36 @@ func (w *rowWriter) domain(t *Type, over Domain) {
 		w.depend(PgTypeOID, uint32(t.OID), 0, PgTypeOID, uint32(t.Base), 0, 'n')
 	}
 	w.functions(PgTypeOID, uint32(t.OID), t.Default)
-	w.domainChecks(t)
+	for _, k := range t.Constraints() {
+		w.domainConstraint(t, k)
+	}
 }
 
-func (w *rowWriter) domainChecks(t *Type) {
-	for _, k := range t.Checks {
-		w.add(pgConstraint, number(k.OID), text(k.Name), number(t.Schema), char(Check), flag(false),
-			flag(false), flag(k.Validated), zero, number(t.OID), zero, zero, zero,
-			char(' '), char(' '), char(' '), flag(true), zero, flag(false),
-			null, null, null, null, null, null, null, expr(k.Expr))
-		w.depend(PgConstraintOID, k.OID, 0, PgTypeOID, uint32(t.OID), 0, 'a')
-		w.functions(PgConstraintOID, k.OID, k.Expr)
+func (w *rowWriter) domainConstraint(t *Type, k *Constraint) {
+	w.add(pgConstraint, number(k.OID), text(k.Name), number(t.Schema), char(k.Kind), flag(false),
+		flag(false), flag(k.Validated), zero, number(t.OID), zero, zero, zero,
+		char(' '), char(' '), char(' '), flag(true), zero, flag(false),
+		null, null, null, null, null, null, null, expr(k.Expr))
+	w.depend(PgConstraintOID, k.OID, 0, PgTypeOID, uint32(t.OID), 0, 'a')
+	w.functions(PgConstraintOID, k.OID, k.Expr)
+}
+
+// Constraints returns the checks of a domain, and its constraint of the kind NotNull if it has one.
+func (t *Type) Constraints() []*Constraint {
+	if t.NotNullBy == nil {
+		return t.Checks
 	}
+	return append(slices.Clip(t.Checks), t.NotNullBy)
 }
 
 // readDomainChecks reads the constraints of the domains that have changed.
 func (l *loader) readDomainChecks() error {
-	err := l.changed("contypid, oid, conname, convalidated, conbin", "pg_constraint ON contypid = relation", func(v []types.Value) error {
-		if t := l.types[types.OID(oidOf(v[0]))]; t != nil {
-			t.Checks = append(t.Checks, &Constraint{OID: oidOf(v[1]), Name: stringOf(v[2]), Kind: Check, Validated: v[3].Bool(), Expr: stringOf(v[4])})
+	err := l.changed("contypid, oid, conname, convalidated, conbin, contype", "pg_constraint ON contypid = relation", func(v []types.Value) error {
+		k := &Constraint{OID: oidOf(v[1]), Name: stringOf(v[2]), Kind: charOf(v[5]), Validated: v[3].Bool(), Expr: stringOf(v[4])}
+		if t := l.types[types.OID(oidOf(v[0]))]; t != nil && k.Kind == NotNull {
+			t.NotNullBy = k
+		} else if t != nil {
+			t.Checks = append(t.Checks, k)
 		}
 		return nil
 	})

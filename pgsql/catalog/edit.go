@@ -361,7 +361,7 @@ func (e *Edit) DropIndex(r *Relation, oid uint32) {
 func (e *Edit) NewConstraint(r *Relation, k *Constraint) *Constraint {
 	k.OID = e.NewOID()
 	r.HasTriggers = r.HasTriggers || k.Deferrable // PostgreSQL checks it by one
-	if k.Kind == ForeignKey {
+	if k.Kind == ForeignKey {                     // also one that is NOT ENFORCED, which may become so later
 		r.HasTriggers = true
 		if referenced := e.Relation(k.RefRelation); referenced != nil {
 			referenced.HasTriggers = true
@@ -391,7 +391,7 @@ func (e *Edit) DropRelation(oid uint32) {
 	for _, i := range r.Indexes {
 		e.dropComments(PgClassOID, i.OID)
 	}
-	for _, k := range r.Constraints {
+	for k := range r.AllConstraints {
 		e.dropComments(PgConstraintOID, k.OID)
 	}
 	for _, t := range r.Triggers {
@@ -442,6 +442,7 @@ func (e *Edit) Catalog() *Catalog {
 	}
 	e.touchUsed()
 	e.forgetDroppedMembers()
+	e.settleNotNulls()
 	for _, s := range e.schemas { // in any order: all get the same
 		if s != nil {
 			s.Version = e.Version()

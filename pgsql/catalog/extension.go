@@ -197,7 +197,9 @@ func (w *rowWriter) extension(x *Extension) {
 		w.depend(PgExtensionOID, x.OID, 0, PgExtensionOID, other, 0, 'n')
 	}
 	for _, t := range x.types() {
-		w.domainChecks(t)
+		for _, k := range t.Checks {
+			w.domainConstraint(t, k)
+		}
 	}
 	of := syscat.ExtensionNamed(x.Name)
 	for _, r := range loadSystem().relations {

@@ -372,7 +372,7 @@ func (p *Printer) FunctionName(f *Function) string {
 func (c *Catalog) functionVisible(f *Function, path []string) bool {
 	system := func() bool {
 		all := loadProcedures()
-		return slices.ContainsFunc(all.byName[f.Name], func(oid uint32) bool {
+		return slices.ContainsFunc(all.named(f.Name, c.Level), func(oid uint32) bool {
 			return all.byOID[oid].schema == PgCatalogOID && slices.Equal(all.byOID[oid].args, f.ArgTypes)
 		})
 	}

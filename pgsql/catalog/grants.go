@@ -154,7 +154,7 @@ func (e *Edit) grantDefaults(o *Object) {
 	if r := e.relations[o.OID]; r != nil && r.Kind == KindComposite {
 		o = &Object{Class: PgTypeOID, OID: r.RowType, Kind: acl.Type, Owner: o.Owner, Schema: o.Schema}
 	}
-	list, more := o.Kind.Default(o.Owner), acl.List{}
+	list, more := o.Kind.Default(e.base.Level, o.Owner), acl.List{}
 	for _, d := range e.Defaults {
 		if own := d.Role == o.Owner && d.Kind == o.Kind; own && d.Schema == 0 {
 			list = d.List
@@ -162,7 +162,7 @@ func (e *Edit) grantDefaults(o *Object) {
 			more = d.List
 		}
 	}
-	if list = list.With(more...).Sorted(); !slices.Equal(list, o.Kind.Default(o.Owner)) {
+	if list = list.With(more...).Sorted(); !slices.Equal(list, o.Kind.Default(e.base.Level, o.Owner)) {
 		e.grants[o.OID] = []grant{{class: o.Class, list: list}}
 	}
 }

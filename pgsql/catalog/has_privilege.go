@@ -38,7 +38,7 @@ func (f *Functions) HasPrivilege(what string, role, object uint32, name, privile
 			return false, false, err
 		}
 	}
-	wanted, err := wantedRights(of.kind, privileges)
+	wanted, err := wantedRights(of.kind.All(c.Level), privileges)
 	switch o := c.Object(of.class, object); {
 	case err != nil || o == nil:
 		return false, false, err
@@ -72,10 +72,10 @@ func askedColumn(r *Relation, name string) (int16, error) {
 	return 0, nil
 }
 
-func wantedRights(kind acl.Kind, privileges string) (wanted acl.Rights, err error) {
+func wantedRights(all acl.Rights, privileges string) (wanted acl.Rights, err error) {
 	for word := range strings.SplitSeq(privileges, ",") {
 		name, option := strings.CutSuffix(privilegeWord(word), " WITH GRANT OPTION")
-		one := acl.Named(name) & kind.All()
+		one := acl.Named(name) & all
 		if one == 0 && name != "RULE" {
 			return 0, errPrivilegeType(word)
 		}
@@ -104,8 +104,11 @@ func (s *Shared) hasRole(role, other uint32, privileges string) (has bool, err e
 		case "USAGE":
 			has = has || s.ActsAs(role, other)
 		case "MEMBER":
+			has = has || s.Attributes(role).Superuser || slices.Contains(s.Memberships(role), other)
+		case "SET":
 			has = has || s.MayBecome(role, other)
-		case "USAGE WITH GRANT OPTION", "USAGE WITH ADMIN OPTION", "MEMBER WITH GRANT OPTION", "MEMBER WITH ADMIN OPTION":
+		case "USAGE WITH GRANT OPTION", "USAGE WITH ADMIN OPTION", "MEMBER WITH GRANT OPTION", "MEMBER WITH ADMIN OPTION",
+			"SET WITH GRANT OPTION", "SET WITH ADMIN OPTION":
 			has = has || s.Administers(role, other)
 		default:
 			return false, errPrivilegeType(word)

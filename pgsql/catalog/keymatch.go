@@ -46,5 +46,5 @@ func (m KeyMatch) Parameters(key []types.Value) []types.Value {
 
 // KeyAsserted tells whether SQLite is not told of a foreign key from one table to another. Then a query follows each write.
 func (c *Catalog) KeyAsserted(child *Relation, k *Constraint, parent *Relation) bool {
-	return parent.Key != nil || parent.KeysDisabled || child.KeysDisabled || c.KeyMatchOf(k, parent) != nil
+	return k.Period || parent.Key != nil || parent.KeysDisabled || child.KeysDisabled || c.KeyMatchOf(k, parent) != nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 )
 
@@ -148,12 +149,12 @@ func (l *loader) readVersions() error {
 		return err
 	}
 	state, err := readCatalogState(l.query)
-	if err != nil {
+	if err = cmp.Or(err, l.readLevel()); err != nil {
 		return err
 	}
 	l.nextOID, l.after = state.nextOID, int64(l.base.Version)
 	if state.systemVersion < allVersionedSince { // changes may have left no trace, so that all is read
-		l.base, l.source, l.after = Empty(), withUnversionedSQL, -1
+		l.base, l.source, l.after = emptyAt(l.base.Level), withUnversionedSQL, -1
 	}
 	sql := `SELECT relation, version FROM ` + l.source + ` WHERE version > ?1`
 	return l.query(sql, []types.Value{types.IntValue(l.after)}, func(v []types.Value) error {
@@ -463,6 +464,9 @@ func (l *loader) indexKeys(relation *Relation, i *Index, v []types.Value) {
 func (l *loader) readConstraints() error {
 	columns := `oid, conname, contype, condeferrable, condeferred, convalidated, conrelid, conindid, confrelid,
 		confupdtype, confdeltype, confmatchtype, connoinherit, conkey, confkey, conbin, confdelsetcols, conexclop, conparentid, coninhcount, conislocal`
+	if l.base.Level.Has(level.Catalogs) {
+		columns += ", conenforced, conperiod"
+	}
 	return l.changed(columns, "pg_constraint ON conrelid = relation", func(v []types.Value) error {
 		r := l.relations[oidOf(v[6])]
 		if r == nil {
@@ -474,7 +478,14 @@ func (l *loader) readConstraints() error {
 			Columns: shortsOf(v[13]), RefColumns: shortsOf(v[14]), Expr: stringOf(v[15]), SetColumns: shortsOf(v[16]),
 			Parent: oidOf(v[18]), Heritage: Heritage{shortOf(v[19]), !v[20].Bool()},
 		}
+		if l.base.Level.Has(level.Catalogs) {
+			k.NotEnforced, k.Period = !v[21].Bool(), v[22].Bool()
+		}
 		switch k.Kind {
+		case NotNull:
+			k.NoInherit, r.ColumnByNum(k.Columns[0]).NotNull = v[12].Bool(), k.Validated
+			r.NotNulls = append(r.NotNulls, k)
+			return nil
 		case ForeignKey:
 			k.OnUpdate, k.OnDelete, k.Match = charOf(v[9]), charOf(v[10]), charOf(v[11])
 		case Check:
@@ -483,7 +494,9 @@ func (l *loader) readConstraints() error {
 			k.NoInherit = v[12].Bool() && k.Parent != 0
 		}
 		if i := r.IndexByOID(k.Index); i != nil && k.OwnsIndex() {
-			i.Constraint = k.OID
+			if i.Constraint = k.OID; k.Period {
+				i.Temporal, i.Unique, i.Primary, k.Kind = k.Kind, false, false, Exclusion
+			}
 			for _, op := range numbersOf(v[17]) {
 				i.Excludes = append(i.Excludes, types.OID(op))
 			}
@@ -515,7 +528,9 @@ func (l *loader) finish() *Catalog {
 		}
 		r.SortTriggers()
 		slices.SortFunc(r.Indexes, func(a, b *Index) int { return cmp.Compare(a.OID, b.OID) })
-		slices.SortFunc(r.Constraints, func(a, b *Constraint) int { return cmp.Compare(a.OID, b.OID) })
+		for _, list := range [...][]*Constraint{r.Constraints, r.NotNulls} {
+			slices.SortFunc(list, func(a, b *Constraint) int { return cmp.Compare(a.OID, b.OID) })
+		}
 	}
 	next := l.base.with(&l.changes, l.version, l.nextOID)
 	next.withAuthority(&l.changes)

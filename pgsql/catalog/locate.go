@@ -113,7 +113,7 @@ func (l locator) locate() (oid uint32, sub int32, err error) {
 			return l.inRelation()
 		}
 		of, err := l.typeNamed(last)
-		for _, k := range cmp.Or(l.TypeByOID(of), &Type{}).Checks {
+		for _, k := range cmp.Or(l.TypeByOID(of), &Type{}).Constraints() {
 			if k.Name == l.args[0] {
 				oid = k.OID
 			}

@@ -198,7 +198,7 @@ func (r *Relation) ColumnByNum(num int16) *Column {
 
 // Constraint returns the constraint of that name, or nil.
 func (r *Relation) Constraint(name string) *Constraint {
-	for _, k := range r.Constraints {
+	for k := range r.AllConstraints {
 		if k.Name == name {
 			return k
 		}
@@ -208,7 +208,7 @@ func (r *Relation) Constraint(name string) *Constraint {
 
 // ConstraintByOID returns the relation's constraint oid, or nil.
 func (r *Relation) ConstraintByOID(oid uint32) *Constraint {
-	for _, k := range r.Constraints {
+	for k := range r.AllConstraints {
 		if k.OID == oid {
 			return k
 		}

@@ -36,7 +36,7 @@ func (c *Catalog) systemNamed() *systemNamed {
 // systemRows yields those that a database is born with in one of its catalogs.
 func (c *Catalog) systemRows(t *table) func(yield func([]types.Value) bool) {
 	return func(yield func([]types.Value) bool) {
-		r := c.Relation(PgCatalogOID, t.name)
+		r := systemTable(t.name)
 		for fields := range syscat.Select(t.name, strings.Join(t.columns, " ")) {
 			values := make([]types.Value, len(fields))
 			for i := range values {

@@ -32,7 +32,6 @@ func (e *Edit) Operations() []Op {
 	next := e.Catalog()
 	before, after := e.rows()
 	// Those of one table become one statement.
-	byTable := func(a, b row) int { return cmp.Compare(a.table.name, b.table.name) }
 	slices.SortStableFunc(before, byTable)
 	slices.SortStableFunc(after, byTable)
 	var w opWriter
@@ -81,6 +80,8 @@ func (e *Edit) Operations() []Op {
 	e.addGrants(&w)
 	return w.ops
 }
+
+func byTable(a, b row) int { return cmp.Compare(a.table.name, b.table.name) }
 
 // SequenceOperations returns the statements that give a state which lacks a sequence what nextval asks about it.
 func SequenceOperations(r *Relation) []Op {
@@ -137,7 +138,7 @@ func (e *Edit) addVersions(w *opWriter, next *Catalog) {
 
 // rows returns the rows of everything changed, as they were and as they are.
 func (e *Edit) rows() (before, after []row) {
-	var was, is rowWriter
+	was, is := rowWriter{level: e.base.Level}, rowWriter{level: e.base.Level}
 	for _, oid := range sortedKeys(e.schemas) {
 		was.schema(e.base.schemas[oid])
 		is.schema(e.schemas[oid])

@@ -70,10 +70,17 @@ func (p *Printer) showNames(text string) string {
 // Constraint returns pg_get_constraintdef.
 func (p *Printer) Constraint(r *Relation, k *Constraint, pretty bool) string {
 	var b strings.Builder
-	switch k.Kind {
+	switch kind := r.DeclaredKind(k); kind {
+	case NotNull:
+		if b.WriteString("NOT NULL"); r != nil {
+			b.WriteString(" " + columnNames(r, k.Columns))
+		}
+		if k.NoInherit {
+			b.WriteString(" NO INHERIT")
+		}
 	case PrimaryKey, Unique:
 		b.WriteString("PRIMARY KEY")
-		if k.Kind == Unique {
+		if kind == Unique {
 			b.Reset()
 			b.WriteString("UNIQUE")
 		}
@@ -81,7 +88,10 @@ func (p *Printer) Constraint(r *Relation, k *Constraint, pretty bool) string {
 		if i != nil && i.NullsNotDistinct {
 			b.WriteString(" NULLS NOT DISTINCT")
 		}
-		b.WriteString(" (" + columnNames(r, k.Columns) + ")")
+		if b.WriteString(" (" + columnNames(r, k.Columns)); k.Period {
+			b.WriteString(" WITHOUT OVERLAPS")
+		}
+		b.WriteString(")")
 		if i != nil && len(i.Include) > 0 {
 			b.WriteString(" INCLUDE (" + columnNames(r, i.Include) + ")")
 		}
@@ -104,16 +114,24 @@ func (p *Printer) Constraint(r *Relation, k *Constraint, pretty bool) string {
 	if k.Deferred {
 		b.WriteString(" INITIALLY DEFERRED")
 	}
-	if !k.Validated {
+	if k.NotEnforced {
+		b.WriteString(" NOT ENFORCED")
+	} else if !k.Validated {
 		b.WriteString(" NOT VALID")
 	}
 	return b.String()
 }
 
 func (p *Printer) foreignKey(b *strings.Builder, r *Relation, k *Constraint) {
-	b.WriteString("FOREIGN KEY (" + columnNames(r, k.Columns) + ") REFERENCES ")
+	names := func(of *Relation, nums []int16) string {
+		if last := len(nums) - 1; k.Period {
+			return columnNames(of, nums[:last]) + ", PERIOD " + columnNames(of, nums[last:])
+		}
+		return columnNames(of, nums)
+	}
+	b.WriteString("FOREIGN KEY (" + names(r, k.Columns) + ") REFERENCES ")
 	if ref := p.Catalog.RelationByOID(k.RefRelation); ref != nil {
-		b.WriteString(p.Catalog.RelationName(ref, p.Path) + "(" + columnNames(ref, k.RefColumns) + ")")
+		b.WriteString(p.Catalog.RelationName(ref, p.Path) + "(" + names(ref, k.RefColumns) + ")")
 	}
 	if k.Match == 'f' {
 		b.WriteString(" MATCH FULL")
@@ -153,7 +171,7 @@ func columnNames(r *Relation, nums []int16) string {
 func (p *Printer) Index(r *Relation, i *Index, pretty bool) string {
 	var b strings.Builder
 	b.WriteString("CREATE ")
-	if i.Unique {
+	if i.IsUnique() {
 		b.WriteString("UNIQUE ")
 	}
 	name := QualifiedName(temporaryName(r, p.Path), r.Name)

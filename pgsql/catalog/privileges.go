@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -19,52 +20,11 @@ const (
 	DatabaseOwnerRole uint32 = 6171
 	readAllDataRole   uint32 = 6181
 	writeAllDataRole  uint32 = 6182
+	maintainRole      uint32 = 6337
 )
 
 // PgLanguageOID is the class of languages.
 const PgLanguageOID uint32 = 2612
-
-// Memberships returns a role and all that it is a member of, directly or not.
-func (s *Shared) Memberships(role uint32) []uint32 { return s.closure(role, false) }
-
-// Inherited returns those of them whose privileges it has without SET ROLE.
-func (s *Shared) Inherited(role uint32) []uint32 { return s.closure(role, true) }
-
-func (s *Shared) closure(role uint32, inherited bool) []uint32 {
-	all := []uint32{role}
-	for i := 0; i < len(all); i++ {
-		if inherited && !s.Attributes(all[i]).Inherit {
-			continue
-		}
-		for _, m := range s.Members {
-			if m.Member == all[i] && !slices.Contains(all, m.Role) {
-				all = append(all, m.Role)
-			}
-		}
-		if all[i] == s.Current().Owner && all[i] != DatabaseOwnerRole {
-			all = append(all, DatabaseOwnerRole)
-		}
-	}
-	return all
-}
-
-// ActsAs tells whether a role has the privileges of another, as it needs those of an owner.
-func (s *Shared) ActsAs(role, other uint32) bool {
-	return s.Attributes(role).Superuser || slices.Contains(s.Inherited(role), other)
-}
-
-// MayBecome tells whether it may SET ROLE to another.
-func (s *Shared) MayBecome(role, other uint32) bool {
-	return s.Attributes(role).Superuser || slices.Contains(s.Memberships(role), other)
-}
-
-// Administers tells whether it has another WITH ADMIN OPTION.
-func (s *Shared) Administers(role, other uint32) bool {
-	return s.Attributes(role).Superuser || slices.ContainsFunc(s.Memberships(role), func(via uint32) bool {
-		m := s.Membership(other, via)
-		return m != nil && m.Admin
-	})
-}
 
 // Object is something that has an owner, and privileges unless it has no kind.
 type Object struct {
@@ -191,7 +151,7 @@ func (c *Catalog) ACL(o *Object) acl.List {
 	if g := first(c.grants.get(o.OID), o.has); g != nil {
 		return g.list
 	}
-	list, all := o.Kind.Default(o.Owner), acl.Item{Grantor: o.Owner}
+	list, all := o.Kind.Default(c.Level, o.Owner), acl.Item{Grantor: o.Owner}
 	switch {
 	case o.OID >= FirstUserOID:
 	case o.Kind == acl.Function && ofMonitors.MatchString(o.Name):
@@ -230,10 +190,24 @@ func (c *Catalog) Rights(role uint32, o *Object) acl.Rights {
 	if o.Class == PgClassOID && writes {
 		has |= acl.Insert | acl.Update | acl.Delete
 	}
+	if o.Kind == acl.Table && c.Level.Has(level.Maintain) && slices.Contains(roles, maintainRole) {
+		has |= acl.Maintain
+	}
 	if o.Class == PgClassOID && o.OID < FirstUserOID {
 		has &^= acl.Insert | acl.Update | acl.Delete | acl.Truncate
 	}
 	return has
+}
+
+// MayMaintain tells whether a role may vacuum, analyze, reindex, cluster and refresh a relation. For an index it asks about the table.
+func (c *Catalog) MayMaintain(role uint32, o *Object) bool {
+	if i := c.Index(o.OID); i != nil && o.Class == PgClassOID {
+		o = c.RelationByOID(i.Table).Object()
+	}
+	if o.Kind == acl.Table && c.Level.Has(level.Maintain) {
+		return c.Rights(role, o)&acl.Maintain != 0
+	}
+	return c.ActsAs(role, o.Owner)
 }
 
 // May tells whether a role has one of some privileges on a relation, or on each of some columns; of none

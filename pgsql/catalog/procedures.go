@@ -1,11 +1,13 @@
 package catalog
 
 import (
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/syscat"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -15,6 +17,7 @@ import (
 type procedures struct {
 	byOID      map[uint32]procedure
 	byName     map[string][]uint32
+	later      map[string][]uint32 // by name: those that pg_proc lists from level 18 on
 	operators  map[uint32]procedure
 	operatorOf map[string][]uint32
 }
@@ -36,17 +39,21 @@ func (p procedure) qualified() string {
 // loadProcedures reads the rows of syscat when a regproc is first printed.
 var loadProcedures = sync.OnceValue(func() *procedures {
 	p := &procedures{
-		byOID: map[uint32]procedure{}, byName: map[string][]uint32{},
+		byOID: map[uint32]procedure{}, byName: map[string][]uint32{}, later: map[string][]uint32{},
 		operators: map[uint32]procedure{}, operatorOf: map[string][]uint32{},
 	}
-	for f := range syscat.Select("pg_proc", "oid proname pronamespace proargtypes") {
-		one := procedure{name: f[1], schema: fieldOID(f[2])}
-		for _, arg := range fieldNumbers(f[3]) {
-			one.args = append(one.args, types.OID(arg))
+	read := func(rows func(catalog, columns string) iter.Seq[[]string], byName map[string][]uint32) {
+		for f := range rows("pg_proc", "oid proname pronamespace proargtypes") {
+			one := procedure{name: f[1], schema: fieldOID(f[2])}
+			for _, arg := range fieldNumbers(f[3]) {
+				one.args = append(one.args, types.OID(arg))
+			}
+			p.byOID[fieldOID(f[0])] = one
+			byName[one.name] = append(byName[one.name], fieldOID(f[0]))
 		}
-		p.byOID[fieldOID(f[0])] = one
-		p.byName[one.name] = append(p.byName[one.name], fieldOID(f[0]))
 	}
+	read(syscat.Select, p.byName)
+	read(syscat.Select18, p.later)
 	for f := range syscat.Select("pg_operator", "oid oprname oprnamespace oprleft oprright") {
 		one := procedure{f[1], fieldOID(f[2]), []types.OID{types.OID(fieldOID(f[3])), types.OID(fieldOID(f[4]))}}
 		p.operators[fieldOID(f[0])] = one
@@ -54,6 +61,14 @@ var loadProcedures = sync.OnceValue(func() *procedures {
 	}
 	return p
 })
+
+// named returns the built-in functions of a name that pg_proc lists at a level.
+func (p *procedures) named(name string, at level.Level) []uint32 {
+	if at.Has(level.Catalogs) {
+		return slices.Concat(p.byName[name], p.later[name])
+	}
+	return p.byName[name]
+}
 
 // undefinedSchema is the error of a qualified name whose schema is missing.
 func undefinedSchema(name string) error {
@@ -87,7 +102,7 @@ func (c *Catalog) proceduresNamed(name string, parts, path []string) ([]uint32, 
 	}
 	all := loadProcedures()
 	var found []uint32
-	for _, oid := range all.byName[parts[len(parts)-1]] {
+	for _, oid := range all.named(parts[len(parts)-1], c.Level) {
 		if c.inSchema(all.byOID[oid].schema, parts, path) {
 			found = append(found, oid)
 		}

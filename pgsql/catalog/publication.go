@@ -159,3 +159,14 @@ func (m *Published) describe(p *Printer, x *Entity) string {
 	}
 	return p.describeRelation(p.Catalog.RelationByOID(m.Member), 0) + in
 }
+
+// PublishableColumns is the int2vector of the columns that a publication without a list has of the table.
+func (r *Relation) PublishableColumns() types.Value {
+	var nums []int16
+	for _, c := range r.LiveColumns() {
+		if c.Generated == 0 {
+			nums = append(nums, c.Num)
+		}
+	}
+	return vector(nums)
+}

@@ -3,12 +3,16 @@ package catalog
 import (
 	"cmp"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 )
 
 // rowWriter makes the rows that record objects. All its methods do nothing
 // for a nil object.
-type rowWriter struct{ rows []row }
+type rowWriter struct {
+	level level.Level
+	rows  []row
+}
 
 func (w *rowWriter) add(t *table, values ...types.Value) {
 	if len(values) != len(t.columns) {
@@ -134,7 +138,7 @@ func (w *rowWriter) relation(r *Relation) {
 	for _, i := range r.Indexes {
 		w.index(r, i)
 	}
-	for _, k := range r.Constraints {
+	for k := range r.AllConstraints {
 		w.constraint(r, k)
 	}
 	for _, t := range r.Triggers {
@@ -222,7 +226,8 @@ func (w *rowWriter) attribute(r *Relation, column *Column) {
 	tuning := r.Tunings[column.Num]
 	w.add(pgAttribute, number(r.OID), text(column.Name), number(oid), number(tuning.Target-1), number(length),
 		number(column.Num), number(dimensions), number(offset), number(typmod), flag(byVal), char(align),
-		char(cmp.Or(tuning.Storage, storage)), char(tuning.Compression), flag(column.NotNull), flag(column.Default != ""), flag(missing != ""),
+		char(cmp.Or(tuning.Storage, storage)), char(tuning.Compression), flag(column.NotNull || r.NotNullOf(column) != nil),
+		flag(column.Default != ""), flag(missing != ""),
 		char(column.Identity), char(column.Generated), flag(column.Dropped), flag(!column.NotLocal), number(column.Inherited),
 		number(column.Collation), null, textArray(tuning.OptionList()), textArray(cmp.Or(r.Foreign, &Foreign{}).Columns[column.Num]), expr(missing))
 	if r.Kind == KindIndex {
@@ -362,8 +367,8 @@ func (w *rowWriter) index(r *Relation, i *Index) {
 		}
 	}
 	keys = append(keys, i.Include...)
-	w.add(pgIndex, number(i.OID), number(r.OID), number(len(keys)), number(len(i.Columns)), flag(i.Unique),
-		flag(i.NullsNotDistinct), flag(i.Primary), flag(i.Excludes != nil), flag(!i.Deferrable), flag(i.Clustered), flag(!i.Invalid),
+	w.add(pgIndex, number(i.OID), number(r.OID), number(len(keys)), number(len(i.Columns)), flag(i.IsUnique()),
+		flag(i.NullsNotDistinct), flag(i.IsPrimary()), flag(i.Excludes != nil), flag(!i.Deferrable), flag(i.Clustered), flag(!i.Invalid),
 		flag(false), flag(true), flag(true), flag(i.Identifies), vector(keys), vector(collations), vector(classes),
 		vector(options), expr(joinExprs(exprs)), expr(i.Where))
 	w.indexDepends(r, i)
@@ -411,10 +416,16 @@ func (w *rowWriter) constraint(r *Relation, k *Constraint) {
 	if k.Kind == Exclusion {
 		operators = array(r.IndexByOID(k.Index).Excludes)
 	}
-	w.add(pgConstraint, number(k.OID), text(k.Name), number(r.Schema), char(k.Kind), flag(k.Deferrable),
+	t, values := pgConstraint, []types.Value{
+		number(k.OID), text(k.Name), number(r.Schema), char(r.DeclaredKind(k)), flag(k.Deferrable),
 		flag(k.Deferred), flag(k.Validated), number(r.OID), zero, number(k.Index), number(k.Parent), number(k.RefRelation),
-		char(update), char(remove), char(match), flag(!k.NotLocal), number(k.Inherited), flag(k.NoInherit || k.Kind != Check && k.Parent == 0),
-		array(k.Columns), array(k.RefColumns), null, null, null, array(k.SetColumns), operators, expr(k.Expr))
+		char(update), char(remove), char(match), flag(!k.NotLocal), number(k.Inherited), flag(k.NoInherit || k.Kind != Check && k.Kind != NotNull && k.Parent == 0),
+		array(k.Columns), array(k.RefColumns), null, null, null, array(k.SetColumns), operators, expr(k.Expr),
+	}
+	if w.level.Has(level.Catalogs) {
+		t, values = pgConstraint18, append(values, flag(!k.NotEnforced), flag(k.Period))
+	}
+	w.add(t, values...)
 	for _, num := range k.Columns {
 		w.depend(PgConstraintOID, k.OID, 0, PgClassOID, r.OID, num, 'a')
 	}

@@ -8,6 +8,7 @@ import (
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/collate"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 )
 
@@ -52,12 +53,6 @@ type Role struct {
 	ValidUntil                                                                 types.Value
 }
 
-// Member is a row of pg_auth_members.
-type Member struct {
-	Role, Member, Grantor uint32
-	Admin                 bool
-}
-
 // Database is a row of pg_database.
 type Database struct {
 	OID, Owner uint32
@@ -67,7 +62,8 @@ type Database struct {
 	Template, AllowsConnections bool
 	ConnectionLimit             int64 // -1 for none
 	ACL                         acl.List
-	Tablespace                  uint32 // 0 for pg_default
+	Tablespace                  uint32      // 0 for pg_default
+	Level                       level.Level // that its file has or is to get
 }
 
 // File is the number by which the log knows the database.
@@ -133,11 +129,6 @@ func (s *Shared) HasFile(oid uint32) bool {
 	return oid == DatabaseOID || first(s.Files, func(f *File) bool { return f.Database == oid }) != nil
 }
 
-// Membership returns that of a role in another, or nil.
-func (s *Shared) Membership(role, member uint32) *Member {
-	return first(s.Members, func(m *Member) bool { return m.Role == role && m.Member == member })
-}
-
 // Config returns the settings of a role in a database.
 func (s *Shared) Config(database, role uint32) []string {
 	return cmp.Or(first(s.Settings, func(c *Settings) bool { return c.Database == database && c.Role == role }), &Settings{}).Config
@@ -184,7 +175,7 @@ func (s *Shared) changesAuthority(old *Shared) bool {
 		return is.Name != was.Name || is.Superuser != was.Superuser || is.Inherit != was.Inherit || is.BypassRLS != was.BypassRLS
 	}) || slices.ContainsFunc(old.Databases, func(was Database) bool {
 		is := s.DatabaseByOID(was.OID)
-		return is != nil && (is.Owner != was.Owner || !slices.Equal(is.ACL, was.ACL) || (is.ACL == nil) != (was.ACL == nil))
+		return is != nil && (is.Owner != was.Owner || is.Level != was.Level || !slices.Equal(is.ACL, was.ACL) || (is.ACL == nil) != (was.ACL == nil))
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 )
 
@@ -28,7 +29,7 @@ var (
 	pgDBRoleSetting = newTable("pg_db_role_setting", `setdatabase* setrole* setconfig`)
 	pgSHDescription = newTable("pg_shdescription", `objoid* classoid* description`)
 
-	sharedTables = []*table{sharedState, sharedFile, pgTablespace, sharedSetting, pgAuthID, pgAuthMembers, pgDatabase, pgDBRoleSetting, pgSHDescription}
+	sharedTables = []*table{sharedState, sharedFile, pgTablespace, pgAuthID, pgAuthMembers, pgDatabase, pgDBRoleSetting, pgSHDescription, sharedSetting}
 )
 
 func (w *rowWriter) shared(s *Shared) {
@@ -44,12 +45,13 @@ func (w *rowWriter) shared(s *Shared) {
 		w.add(pgAuthID, number(r.OID), text(r.Name), flag(r.Superuser), flag(r.Inherit), flag(r.CreateRole), flag(r.CreateDB), flag(r.CanLogin),
 			flag(r.Replication), flag(r.BypassRLS), number(r.ConnectionLimit), expr(r.Password), r.ValidUntil)
 	}
-	for _, m := range s.Members {
-		w.add(pgAuthMembers, number(m.Role), number(m.Member), number(m.Grantor), flag(m.Admin))
-	}
+	w.memberships(s)
 	for _, d := range s.Databases {
 		w.add(pgDatabase, number(d.OID), number(d.Owner), text(d.Name), text(d.Collate), text(d.CType), flag(d.Template), flag(d.AllowsConnections),
 			number(d.ConnectionLimit), types.ACLValue(d.ACL), number(utf8), char(d.Provider), zero, zero, number(d.DefaultTablespace()), d.icuValue())
+		if d.Level != level.V15 {
+			w.add(sharedSetting, text(levelSetting+oidText(d.OID)+"="+d.Level.String()))
+		}
 	}
 	for i := range s.Tablespaces {
 		w.tablespace(&s.Tablespaces[i])
@@ -70,7 +72,9 @@ func (s *Shared) read(t *table, v []types.Value) {
 	case sharedFile:
 		s.Files = append(s.Files, File{oidOf(v[0]), oidOf(v[1])})
 	case sharedSetting:
-		s.readSetting(stringOf(v[0]))
+		if setting := stringOf(v[0]); !s.readLevel(setting) && !s.readMember(setting) {
+			s.readSetting(setting)
+		}
 	case pgTablespace:
 		s.Tablespaces = append(s.Tablespaces, Tablespace{OID: oidOf(v[0]), Name: stringOf(v[1]), Owner: oidOf(v[2]), ACL: types.ACLOf(v[3]), Options: textsOf(v[4])})
 	case pgAuthID:
@@ -79,7 +83,7 @@ func (s *Shared) read(t *table, v []types.Value) {
 			v[9].Int64(), stringOf(v[10]), v[11],
 		})
 	case pgAuthMembers:
-		s.Members = append(s.Members, Member{oidOf(v[0]), oidOf(v[1]), oidOf(v[2]), v[3].Bool()})
+		s.Members = append(s.Members, Member{Role: oidOf(v[0]), Member: oidOf(v[1]), Grantor: oidOf(v[2]), Admin: v[3].Bool()})
 	case pgDatabase:
 		names := LocaleNames{charOf(v[10]), stringOf(v[3]), stringOf(v[4]), stringOf(v[14])}
 		locale, _ := names.Locale(true) // it was tried before the row was written
@@ -88,7 +92,7 @@ func (s *Shared) read(t *table, v []types.Value) {
 			space = 0
 		}
 		s.Databases = append(s.Databases, Database{
-			oidOf(v[0]), oidOf(v[1]), stringOf(v[2]), names, locale, v[5].Bool(), v[6].Bool(), v[7].Int64(), types.ACLOf(v[8]), space,
+			oidOf(v[0]), oidOf(v[1]), stringOf(v[2]), names, locale, v[5].Bool(), v[6].Bool(), v[7].Int64(), types.ACLOf(v[8]), space, level.V15,
 		})
 	case pgDBRoleSetting:
 		s.Settings = append(s.Settings, Settings{oidOf(v[0]), oidOf(v[1]), textsOf(v[2])})
@@ -107,8 +111,15 @@ func (l *loader) readShared() (err error) {
 		return nil
 	}
 	l.shared = new(Shared)
+	merged := 0
 	for _, t := range sharedTables {
 		err = cmp.Or(err, l.all(t, func(v []types.Value) { l.shared.read(t, v) }))
+		if t == pgAuthMembers {
+			merged = len(l.shared.Members)
+		}
+	}
+	if err == nil && l.shared.RoleLevel().Has(level.RoleRules) { // polyreme_setting has given all grants after these
+		l.shared.Members = l.shared.Members[merged:]
 	}
 	return err
 }

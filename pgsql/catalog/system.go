@@ -53,7 +53,7 @@ var loadSystem = sync.OnceValue(func() *system {
 	s.readSchemas()
 	s.readDomains()
 	byOID := s.readClasses()
-	s.readAttributes(byOID)
+	s.readAttributes(byOID, syscat.Select)
 	s.readConstraints(byOID)
 	s.readIndexes(byOID)
 	for f := range syscat.Select("views", "oid query") {
@@ -115,8 +115,8 @@ func (s *system) readClasses() map[uint32]*Relation {
 	return byOID
 }
 
-func (s *system) readAttributes(byOID map[uint32]*Relation) {
-	for f := range syscat.Select("pg_attribute", "attrelid attnum attname atttypid atttypmod attnotnull attcollation") {
+func (s *system) readAttributes(byOID map[uint32]*Relation, rows func(catalog, columns string) iter.Seq[[]string]) {
+	for f := range rows("pg_attribute", "attrelid attnum attname atttypid atttypmod attnotnull attcollation") {
 		r := byOID[fieldOID(f[0])]
 		column := &Column{
 			Num: int16(fieldInt(f[1])), Name: f[2], Type: types.OID(fieldOID(f[3])),

@@ -10,7 +10,8 @@ import (
 // vacantViews show what PostgreSQL has and a node has not: its WAL and shared memory, its kinds of replication, its files,
 // and extended statistics. They have no rows.
 var vacantViews = strings.Fields(`pg_backend_memory_contexts pg_config pg_file_settings
-	pg_shmem_allocations pg_stat_replication_slots pg_stat_slru pg_stats_ext pg_stats_ext_exprs`)
+	pg_shmem_allocations pg_stat_replication_slots pg_stat_slru pg_stats_ext pg_stats_ext_exprs
+	pg_aios pg_shmem_allocations_numa pg_stat_io pg_wait_events`)
 
 // idleViews have one row, in which nothing has been counted.
 var idleViews = []string{"pg_stat_recovery_prefetch"}
@@ -23,17 +24,22 @@ func systemQuery(r *Relation, query string) string {
 	}
 	var list []string
 	for _, c := range r.Columns {
-		value := "NULL"
-		if t := types.ByOID(c.Type); t != nil && t.Implemented && t.Kind != 'p' {
-			if t.Category == 'N' {
-				value = "0"
-			}
-			value += "::pg_catalog." + QuoteIdent(t.Name)
-		}
-		list = append(list, value+" AS "+QuoteIdent(c.Name))
+		list = append(list, nothingCounted(c)+" AS "+QuoteIdent(c.Name))
 	}
 	if query = " SELECT " + strings.Join(list, ", "); vacant {
 		query += " WHERE false"
 	}
 	return query
+}
+
+// nothingCounted is the expression for a column of a view in which nothing has been counted: 0 or NULL.
+func nothingCounted(c *Column) string {
+	switch t := types.ByOID(c.Type); {
+	case t == nil || !t.Implemented || t.Kind == 'p':
+		return "NULL"
+	case t.Category == 'N':
+		return "0::pg_catalog." + QuoteIdent(t.Name)
+	default:
+		return "NULL::pg_catalog." + QuoteIdent(t.Name)
+	}
 }

@@ -17,7 +17,7 @@ type systemTypes struct {
 // loadSystemTypes reads the rows of syscat when such a type is first asked for.
 var loadSystemTypes = sync.OnceValue(func() *systemTypes {
 	s := &systemTypes{byOID: map[types.OID]*Type{}, byName: map[objectName]*Type{}}
-	for f := range syscat.Select("pg_type", "oid typname typnamespace typowner typtype typrelid typelem typarray") {
+	read := func(f []string) bool {
 		t := &Type{
 			OID: types.OID(fieldOID(f[0])), Name: f[1], Schema: fieldOID(f[2]), Owner: fieldOID(f[3]), Kind: fieldChar(f[4]),
 			Relation: fieldOID(f[5]), Elem: types.OID(fieldOID(f[6])), Array: types.OID(fieldOID(f[7])),
@@ -26,7 +26,11 @@ var loadSystemTypes = sync.OnceValue(func() *systemTypes {
 			s.byOID[t.OID] = t
 			s.byName[objectName{t.Schema, t.Name}] = t
 		}
+		return true
 	}
+	const columns = "oid typname typnamespace typowner typtype typrelid typelem typarray"
+	syscat.Select("pg_type", columns)(read)
+	syscat.Select18("pg_type", columns)(read)
 	return s
 })
 

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -68,6 +69,9 @@ var (
 		convalidated conrelid contypid conindid conparentid confrelid confupdtype confdeltype confmatchtype
 		conislocal coninhcount connoinherit conkey confkey conpfeqop conppeqop conffeqop confdelsetcols conexclop
 		conbin`)
+
+	// pgConstraint18 has the columns that level 18 adds to that table.
+	pgConstraint18 = &table{pgConstraint.name, append(slices.Clip(pgConstraint.columns), "conenforced", "conperiod"), pgConstraint.key}
 
 	pgSequence = newTable("pg_sequence", `seqrelid* seqtypid seqstart seqincrement seqmax seqmin seqcache seqcycle`)
 

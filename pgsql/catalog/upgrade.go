@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/syscat"
 	"polyreme/pgsql/types"
 )
@@ -69,6 +71,9 @@ func Upgrade(query Query, views ViewAnalysis) (*Upgrading, error) {
 	}
 	if err := u.systemRows(); err != nil {
 		return nil, err
+	}
+	if c.Level.Has(level.Catalogs) { // the comparison has taken them back
+		u.ops.addRows18()
 	}
 	edit := c.Edit()
 	edit.renumberRowTypes()
@@ -185,9 +190,9 @@ func (u *upgrade) compare(r *Relation, rows *syscat.Table) error {
 	t := table{name: r.Physical, columns: rows.Columns}
 	had := map[string][]types.Value{} // the rowids of equal rows
 	if u.exists[r.Physical] {
-		sql := `SELECT "` + r.RowID + `", * FROM "` + r.Physical + `" WHERE "` + rows.Columns[0] + `" < 16384`
+		sql := `SELECT "` + r.RowID + `", "` + strings.Join(rows.Columns, `", "`) + `" FROM "` + r.Physical + `" WHERE "` + rows.Columns[0] + `" < 16384`
 		err := u.query(sql, nil, func(v []types.Value) error {
-			values := v[len(v)-len(rows.Columns):] // without a hidden rowid
+			values := v[1:]
 			if !u.changed[strconv.FormatInt(values[0].Int64(), 10)] {
 				key := rowKey(values)
 				had[key] = append(had[key], types.IntValue(v[0].Int64()))

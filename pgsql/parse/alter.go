@@ -314,7 +314,7 @@ func (p *parser) alterDomain() ast.Stmt {
 		p.expect(kwDefault)
 		s.Expr = p.expr()
 	case p.accept(kwAdd):
-		s.Kind, s.Constraint = ast.DomainAddConstraint, p.tableConstraint()
+		s.Kind, s.Constraint = ast.DomainAddConstraint, p.domainConstraint()
 	case p.accept(kwValidate):
 		p.expect(kwConstraint)
 		s.Kind, s.Name = ast.DomainValidateConstraint, p.colID()

@@ -188,11 +188,7 @@ func (p *parser) alterTableCmd() ast.AlterTableCmd {
 func (p *parser) alterAdd() ast.AlterTableCmd {
 	p.advance()
 	if p.atTableConstraint() {
-		k := p.tableConstraint()
-		if k.Kind == ast.ConstraintNotNull {
-			return ast.AlterTableCmd{Kind: ast.ATSetNotNull, Name: k.Columns[0]}
-		}
-		return ast.AlterTableCmd{Kind: ast.ATAddConstraint, Constraint: k}
+		return ast.AlterTableCmd{Kind: ast.ATAddConstraint, Constraint: p.tableConstraint()}
 	}
 	p.accept(kwColumn)
 	c := ast.AlterTableCmd{Kind: ast.ATAddColumn, IfNotExists: p.ifNotExists()}
@@ -233,7 +229,9 @@ func (p *parser) alterSet() ast.AlterTableCmd {
 		c.Kind = ast.ATSetUnlogged
 	case p.accept(kwAccess):
 		p.expect(kwMethod)
-		c.Kind, c.Name = ast.ATSetAccessMethod, p.colID()
+		if c.Kind = ast.ATSetAccessMethod; !p.accept(kwDefault) {
+			c.Name = p.colID()
+		}
 	case p.accept(kwTablespace):
 		c.Kind, c.Name = ast.ATSetTablespace, p.colID()
 	default:
@@ -313,7 +311,9 @@ func (p *parser) alterAlter() ast.AlterTableCmd {
 	p.advance()
 	if p.accept(kwConstraint) {
 		con := &ast.Constraint{At: p.here(), Name: p.colID(), Kind: ast.ConstraintForeign}
-		p.constraintAttrs(con, "FOREIGN KEY", true)
+		if con.AltersInherit = p.accept(kwInherit); !con.AltersInherit {
+			p.constraintAttrs(con, "FOREIGN KEY", true)
+		}
 		return ast.AlterTableCmd{Kind: ast.ATAlterConstraint, Name: con.Name, Constraint: con}
 	}
 	p.accept(kwColumn)

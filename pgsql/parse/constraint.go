@@ -48,11 +48,15 @@ type attrState struct{ deferrable, initially bool }
 func (p *parser) columnAttr(c *ast.ColumnDef, seen *attrState) bool {
 	at := p.tok.pos
 	clause := ""
-	switch {
-	case p.enforced():
-		if n := len(c.Constraints); n == 0 || !mayBeEnforced(c.Constraints[n-1]) {
-			p.fail(at, "misplaced ENFORCED clause")
+	switch enforced := p.enforced(); {
+	case enforced != ast.Unset:
+		n := len(c.Constraints)
+		if n == 0 || !mayBeEnforced(c.Constraints[n-1]) {
+			p.fail(at, "misplaced %s clause", enforcedWords(enforced))
+		} else if c.Constraints[n-1].Enforced != ast.Unset {
+			p.fail(at, "multiple ENFORCED/NOT ENFORCED clauses not allowed")
 		}
+		c.Constraints[n-1].Enforced = enforced
 		return true
 	case p.at(kwDeferrable):
 		clause = "DEFERRABLE"
@@ -82,32 +86,52 @@ func (p *parser) columnAttr(c *ast.ColumnDef, seen *attrState) bool {
 	return true
 }
 
-// enforced parses an optional ENFORCED, which all constraints are.
-func (p *parser) enforced() bool {
+// enforced parses an optional ENFORCED or NOT ENFORCED.
+func (p *parser) enforced() ast.Tristate {
 	if p.at2(kwNot, tIdent) && p.ahead[0].str == "enforced" {
-		p.refuse(p.tok.pos, "NOT ENFORCED is", "Leave the constraint out, or add it as NOT VALID to check only new rows.")
+		p.advance()
+		p.advance()
+		return ast.Off
+	} else if p.acceptWord("enforced") {
+		return ast.On
 	}
-	return p.acceptWord("enforced")
+	return ast.Unset
+}
+
+func enforcedWords(enforced ast.Tristate) string {
+	if enforced == ast.Off {
+		return "NOT ENFORCED"
+	}
+	return "ENFORCED"
 }
 
 func mayBeEnforced(c *ast.Constraint) bool {
 	return c.Kind == ast.ConstraintCheck || c.Kind == ast.ConstraintForeign
 }
 
-// keyColumns parses the columns of a key in parentheses. It refuses those of a temporal key.
-func (p *parser) keyColumns() (list []string) {
+// keyColumns parses the columns of a key in parentheses, and tells whether the last one is WITHOUT OVERLAPS.
+func (p *parser) keyColumns() (list []string, period bool) {
 	p.expect('(')
 	for more := true; more; more = p.accept(',') {
-		at := p.tok.pos
 		list = append(list, p.colID())
-		if p.at2(kwWithout, kwOverlaps) {
-			p.refuse(at, "WITHOUT OVERLAPS is", "Use an exclusion constraint: EXCLUDE USING gist (id WITH =, period WITH &&).")
-		} else if len(list) > 1 && list[len(list)-1] == "period" && p.tok.kind.isColID() {
-			p.refuse(at, "a foreign key with PERIOD is", "Check the periods in a constraint trigger.")
+	}
+	period = p.accept2(kwWithout, kwOverlaps)
+	p.expect(')')
+	return list, period
+}
+
+// foreignColumns parses those at either end of a foreign key, and tells whether the last one follows PERIOD.
+func (p *parser) foreignColumns() (list []string, period bool) {
+	p.expect('(')
+	for more := true; more; more = !period && p.accept(',') {
+		name := p.colID()
+		if period = len(list) > 0 && name == "period" && p.tok.kind.isColID(); period {
+			name = p.colID()
 		}
+		list = append(list, name)
 	}
 	p.expect(')')
-	return list
+	return list, period
 }
 
 // setColumnAttr applies one attribute, as transformConstraintAttrs does.
@@ -142,7 +166,7 @@ func (p *parser) columnConstraint() *ast.Constraint {
 	case kwNot:
 		p.advance()
 		p.expect(kwNull)
-		c.Kind = ast.ConstraintNotNull
+		c.Kind, c.NoInherit = ast.ConstraintNotNull, p.accept2(kwNo, kwInherit)
 	case kwNull:
 		p.advance()
 		c.Kind = ast.ConstraintNull
@@ -206,7 +230,7 @@ func (p *parser) generatedWhen() bool {
 	return false
 }
 
-// generated parses GENERATED … AS IDENTITY or AS (…) STORED.
+// generated parses GENERATED … AS IDENTITY or AS (…), which is STORED or VIRTUAL.
 func (p *parser) generated(c *ast.Constraint) {
 	p.advance()
 	at := p.tok.pos
@@ -217,8 +241,8 @@ func (p *parser) generated(c *ast.Constraint) {
 		return
 	}
 	c.Kind, c.Expr = ast.ConstraintGenerated, p.parenExpr()
-	if !p.accept(kwStored) {
-		p.refuse(at, "virtual generated columns are", "Write STORED after the expression.")
+	if c.Virtual = !p.accept(kwStored); c.Virtual {
+		p.acceptWord("virtual")
 	}
 	if !c.Always {
 		p.fail(at, "for a generated column, GENERATED ALWAYS must be specified")
@@ -230,7 +254,9 @@ func (p *parser) references(c *ast.Constraint) {
 	p.expect(kwReferences)
 	c.Kind = ast.ConstraintForeign
 	c.RefTable = p.qualifiedName()
-	c.RefColumns = p.optParenNames()
+	if p.at('(') {
+		c.RefColumns, c.RefPeriod = p.foreignColumns()
+	}
 	if at := p.tok.pos; p.accept(kwMatch) {
 		switch {
 		case p.accept(kwFull):
@@ -301,6 +327,19 @@ func (p *parser) atTableConstraint() bool {
 	return false
 }
 
+// domainConstraint parses what ALTER DOMAIN adds: a table constraint, or NOT NULL without a column.
+func (p *parser) domainConstraint() *ast.Constraint {
+	c := &ast.Constraint{At: p.here(), Kind: ast.ConstraintNotNull}
+	if !p.at(kwNot) && (!p.at(kwConstraint) || p.peek(2) != kwNot) {
+		return p.tableConstraint()
+	}
+	if p.accept(kwConstraint) {
+		c.Name = p.colID()
+	}
+	p.expectAll(kwNot, kwNull)
+	return c
+}
+
 // tableConstraint parses a TableConstraint.
 func (p *parser) tableConstraint() *ast.Constraint {
 	c := &ast.Constraint{At: p.here()}
@@ -322,13 +361,14 @@ func (p *parser) tableConstraint() *ast.Constraint {
 		p.advance()
 		c.Kind, what = ast.ConstraintExclusion, "EXCLUDE"
 		p.exclusion(c)
-	case kwNot: // the dumps of PostgreSQL 18 have it, for inherited columns
+	case kwNot:
 		p.expectAll(kwNot, kwNull)
 		c.Kind, c.Columns, what = ast.ConstraintNotNull, []string{p.colID()}, "NOT NULL"
 	case kwForeign:
 		p.advance()
 		p.expect(kwKey)
-		c.Columns, what = p.keyColumns(), "FOREIGN KEY"
+		what = "FOREIGN KEY"
+		c.Columns, c.Period = p.foreignColumns()
 		p.references(c)
 	default:
 		p.syntaxError()
@@ -350,7 +390,7 @@ func (p *parser) keyConstraint(c *ast.Constraint) {
 	if c.Kind == ast.ConstraintUnique {
 		c.NullsNotDistinct = p.nullsNotDistinct()
 	}
-	c.Columns = p.keyColumns()
+	c.Columns, c.Period = p.keyColumns()
 	if p.accept(kwInclude) {
 		c.Including = p.parenNames()
 	}
@@ -387,7 +427,7 @@ func (p *parser) exclusion(c *ast.Constraint) {
 }
 
 // casBits are the attributes of a table constraint as they are written.
-type casBits struct{ deferrable, notDeferrable, immediate, deferred, notValid, noInherit, enforced bool }
+type casBits struct{ deferrable, notDeferrable, immediate, deferred, notValid, noInherit, enforced, notEnforced bool }
 
 // constraintAttrs parses a ConstraintAttributeSpec and checks it as the grammar
 // does; what names the kind of constraint, alter tells of ALTER CONSTRAINT.
@@ -398,7 +438,7 @@ func (p *parser) constraintAttrs(c *ast.Constraint, what string, alter bool) {
 		if !p.constraintAttr(&b) {
 			break
 		}
-		if b.deferrable && b.notDeferrable || b.immediate && b.deferred {
+		if b.deferrable && b.notDeferrable || b.immediate && b.deferred || b.enforced && b.notEnforced {
 			p.fail(at, "conflicting constraint properties")
 		}
 		if b.notDeferrable && b.deferred {
@@ -410,10 +450,20 @@ func (p *parser) constraintAttrs(c *ast.Constraint, what string, alter bool) {
 			panic(bailout{pgerr.New(pgerr.FeatureNotSupported, "%s constraints cannot be marked %s", what, attr)})
 		}
 	}
-	unsupported((b.deferrable || b.deferred) && (c.Kind == ast.ConstraintCheck), "DEFERRABLE")
-	unsupported(b.notValid && (alter || c.Kind != ast.ConstraintCheck && c.Kind != ast.ConstraintForeign), "NOT VALID")
-	unsupported(b.noInherit && c.Kind != ast.ConstraintCheck, "NO INHERIT")
-	unsupported(b.enforced && !alter && !mayBeEnforced(c), "ENFORCED")
+	ofRow := c.Kind == ast.ConstraintCheck || c.Kind == ast.ConstraintNotNull
+	unsupported((b.deferrable || b.deferred) && ofRow, "DEFERRABLE")
+	unsupported(b.notValid && (alter || !ofRow && c.Kind != ast.ConstraintForeign), "NOT VALID")
+	unsupported(b.noInherit && !ofRow && !alter, "NO INHERIT")
+	if b.enforced {
+		c.Enforced = ast.On
+	} else if b.notEnforced {
+		c.Enforced = ast.Off
+	}
+	unsupported(c.Enforced != ast.Unset && !mayBeEnforced(c), enforcedWords(c.Enforced))
+	if alter {
+		c.AltersInherit = b.noInherit
+		c.AltersTiming = b.deferrable || b.notDeferrable || b.deferred || b.immediate || c.Enforced == ast.Unset && !b.noInherit
+	}
 	c.Deferrable = b.deferrable || b.deferred
 	c.NotDeferrable = b.notDeferrable
 	c.InitiallyDeferred = b.deferred
@@ -423,9 +473,11 @@ func (p *parser) constraintAttrs(c *ast.Constraint, what string, alter bool) {
 
 // constraintAttr parses one attribute.
 func (p *parser) constraintAttr(b *casBits) bool {
-	switch {
-	case p.enforced():
+	switch enforced := p.enforced(); {
+	case enforced == ast.On:
 		b.enforced = true
+	case enforced == ast.Off:
+		b.notEnforced = true
 	case p.accept(kwDeferrable):
 		b.deferrable = true
 	case p.accept(kwNot):

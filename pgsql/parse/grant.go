@@ -1,8 +1,6 @@
 package parse
 
 import (
-	"strings"
-
 	"polyreme/pgsql/parse/ast"
 )
 
@@ -84,21 +82,17 @@ func (p *parser) membershipOption(s *ast.GrantRoleStmt) {
 	case p.accept(kwSet):
 		s.Set = value()
 	default:
-		at := p.tok.pos
-		if p.expect(kwAdmin); value() == ast.Off {
-			p.refuse(at, "WITH ADMIN FALSE is", "Leave the option out, or use REVOKE ADMIN OPTION FOR.")
-		}
-		s.AdminOpt = true
+		p.expect(kwAdmin)
+		s.AdminOpt = value() == ast.On
+		s.NoAdmin = !s.AdminOpt
 	}
 }
 
 // revokeStmt parses REVOKE.
 func (p *parser) revokeStmt() ast.Stmt {
 	p.advance()
-	if p.at2(kwInherit, kwOption) || p.at2(kwSet, kwOption) {
-		p.refuse(p.tok.pos, "REVOKE "+strings.ToUpper(p.tok.str)+" OPTION is", "Revoke the membership, or use ALTER ROLE with NOINHERIT.")
-	}
-	if p.at2(kwAdmin, kwOption) {
+	if p.at2(kwAdmin, kwOption) || p.at2(kwInherit, kwOption) || p.at2(kwSet, kwOption) {
+		option := p.tok.kind
 		p.advance()
 		p.advance()
 		p.expect(kwFor)
@@ -106,7 +100,14 @@ func (p *parser) revokeStmt() ast.Stmt {
 		if all {
 			p.syntaxError()
 		}
-		return p.revokeRoles(list, true)
+		s := p.revokeRoles(list, option == kwAdmin)
+		switch option {
+		case kwInherit:
+			s.Inherit = ast.Off
+		case kwSet:
+			s.Set = ast.Off
+		}
+		return s
 	}
 	option := p.accept(kwGrant)
 	if option {
@@ -126,7 +127,7 @@ func (p *parser) revokeStmt() ast.Stmt {
 }
 
 // revokeRoles parses REVOKE roles FROM roles.
-func (p *parser) revokeRoles(list []ast.AccessPriv, admin bool) ast.Stmt {
+func (p *parser) revokeRoles(list []ast.AccessPriv, admin bool) *ast.GrantRoleStmt {
 	p.expect(kwFrom)
 	s := &ast.GrantRoleStmt{Roles: list, AdminOpt: admin, Grantees: p.roleList()}
 	s.Grantor = p.grantedBy()

@@ -169,11 +169,6 @@ func (p *parser) expectWord(words ...string) string {
 	return word
 }
 
-// refuse ends the parse at a clause of PostgreSQL 16 or later that the catalogs of 15 cannot describe.
-func (p *parser) refuse(pos int, what, hint string) {
-	panic(bailout{pgerr.Unsupported("%s not supported", what).WithHint("%s", hint).At(ast.Character(p.lex.src, pos))})
-}
-
 // expectAll moves over tokens that must be ks.
 func (p *parser) expectAll(ks ...kind) {
 	for _, k := range ks {

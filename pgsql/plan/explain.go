@@ -95,7 +95,7 @@ func (a planner) explainOption(p *explain.Options, o *ast.DefElem) {
 		p.Costs = on
 	case "buffers":
 		p.Buffers = on
-	case "settings", "wal":
+	case "settings", "wal", "memory", "serialize":
 		if on {
 			a.names.Notice(pgerr.FeatureNotSupported, "EXPLAIN shows no %s", o.Name)
 		}

@@ -46,7 +46,7 @@ func (a planner) testsOnClient(rel *catalog.Relation, event catalog.TriggerType,
 			return k.Kind == catalog.Check && ddl.OnClient(a.analyzer, r, k.Expr)
 		}
 	}
-	return slices.ContainsFunc(rel.Constraints, over(rel)) || slices.ContainsFunc(rel.Columns, func(c *catalog.Column) bool {
+	return slices.ContainsFunc(rel.Enforced(), over(rel)) || slices.ContainsFunc(rel.Columns, func(c *catalog.Column) bool {
 		if c.Dropped || !assigned(c, event, sets) {
 			return false
 		}
@@ -76,7 +76,7 @@ func (a planner) fillsHidden(rel *catalog.Relation, event catalog.TriggerType, s
 func (c *changing) computed(changes func(*catalog.Column) bool) {
 	// SQLite tries only the checks of columns that are set, and the row may have broken one that is NOT VALID before.
 	unproven := func(k *catalog.Constraint) bool { return k.Kind == catalog.Check && !k.Validated }
-	if c.testsOnClient(c.Relation, c.Event, changes) || c.Event == catalog.OnUpdate && slices.ContainsFunc(c.Relation.Constraints, unproven) {
+	if c.testsOnClient(c.Relation, c.Event, changes) || c.Event == catalog.OnUpdate && slices.ContainsFunc(c.Relation.Enforced(), unproven) {
 		c.testAll(changes)
 	} else if c.upserts && c.Event == catalog.OnInsert && c.Relation.Stored() {
 		c.testAll(changes)
@@ -164,7 +164,7 @@ func (c *changing) testAll(changes func(*catalog.Column) bool) {
 			t.notNull(i)
 		}
 	}
-	for _, k := range slices.SortedFunc(slices.Values(c.Relation.Constraints), func(a, b *catalog.Constraint) int { return cmp.Compare(a.Name, b.Name) }) {
+	for _, k := range slices.SortedFunc(slices.Values(c.Relation.Enforced()), func(a, b *catalog.Constraint) int { return cmp.Compare(a.Name, b.Name) }) {
 		if k.Kind == catalog.Check {
 			t.require(columnTest{check: k}, c.overNew(k.Expr))
 		}

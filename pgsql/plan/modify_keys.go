@@ -54,7 +54,7 @@ func (a planner) referring(rel *catalog.Relation, event catalog.TriggerType, set
 		return nil
 	}
 	for _, ref := range a.names.Catalog.ReferringTo(rel) {
-		if event == catalog.OnDelete || setsAny(rel, a.referredColumns(rel, ref), sets) {
+		if !ref.Constraint.NotEnforced && (event == catalog.OnDelete || setsAny(rel, a.referredColumns(rel, ref), sets)) {
 			refs = append(refs, ref)
 		}
 	}
@@ -71,7 +71,7 @@ func (a planner) ownKeys(rel *catalog.Relation, event catalog.TriggerType, sets 
 	if a.keysOff(rel) {
 		return nil
 	}
-	for _, k := range rel.Constraints {
+	for _, k := range rel.Enforced() {
 		if k.Kind == catalog.ForeignKey && (event == catalog.OnInsert || event == catalog.OnUpdate && setsAny(rel, k.Columns, sets)) {
 			refs = append(refs, catalog.ForeignKeyRef{Relation: rel, Constraint: k})
 		}
@@ -146,7 +146,9 @@ func (c *changing) reference(ref catalog.ForeignKeyRef, columns []int16, row fun
 	parents := catalog.FamilyBy(c.names.Catalog.RelationByOID(k.RefRelation), c.names.Children)
 	referred := emit.HasKey(own, k.Columns, values, c.keyMatch(ref))
 	part := &Statement{Kind: Read, SQL: "SELECT 1 WHERE " + referred}
-	if !always {
+	if k.Period {
+		part.SQL = "SELECT 1 FROM " + ref.Relation.Physical + " AS t WHERE " + emit.RefersInTime(ref, values, row(0) != c.New(0)) + " AND NOT " + emit.Covered(ref, parents)
+	} else if !always {
 		part.SQL = "SELECT 1 WHERE CASE WHEN NOT " + emit.HasKey(parents, k.RefColumns, values, c.keyMatch(ref)) + " THEN " + referred + " END"
 	}
 	for _, table := range append(own, parents...) {

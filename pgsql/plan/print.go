@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/admin"
@@ -62,7 +63,7 @@ func printQuery(c *catalog.Catalog, path []string, view *catalog.Relation, sel *
 	if view.Rule != nil {
 		return deparse.Rule(q, view.View.SQL, &deparse.Printer{Cat: c, Path: path}, view.Rule.Instead, pretty)
 	}
-	return deparse.Query(q, view.View.SQL, &deparse.Printer{Cat: c, Path: path}, deparse.LiveNames(view), pretty)
+	return deparse.Query(q, view.View.SQL, &deparse.Printer{Cat: c, Path: path, BareColumns: c.Level.Has(level.BareColumns)}, deparse.LiveNames(view), pretty)
 }
 
 // ViewOrigins is the Origins of catalog.Functions.

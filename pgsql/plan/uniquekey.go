@@ -52,7 +52,7 @@ func (w *Writing) updates(cat *catalog.Catalog, sets func(*catalog.Column) bool)
 
 // refers notes the parents of the foreign keys to whose columns the statement gives values.
 func (w *Writing) refers(cat *catalog.Catalog, gives func(*catalog.Column) bool) {
-	for _, k := range w.target.Constraints {
+	for _, k := range w.target.Enforced() {
 		if k.Kind == catalog.ForeignKey && cat.RelationByOID(k.RefRelation) != nil && setsAny(w.target, k.Columns, gives) {
 			w.Parents = with(w.Parents, k.RefRelation)
 		}

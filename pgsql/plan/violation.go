@@ -259,7 +259,10 @@ func failingRow(columns []*catalog.Column, row []types.Value, env *types.Env) st
 		if i > 0 {
 			b = append(b, ", "...)
 		}
-		if row[i].IsNull() {
+		if c.Generated == catalog.Virtual {
+			b = append(b, "virtual"...)
+			continue
+		} else if row[i].IsNull() {
 			b = append(b, "null"...)
 			continue
 		}
@@ -423,7 +426,13 @@ func (t *translation) check() *pgerr.Error {
 	}
 	if oid, ok := physicalOID(t.raw.Constraint, 'k'); ok {
 		if rel, k := t.cat.ConstraintByOID(oid); k != nil {
-			t.rel = rel
+			switch t.rel = rel; { // catalog.Relation.Enforced has checks for these two
+			case k.Kind == catalog.NotNull:
+				t.raw = &pgerr.Error{Where: t.raw.Column}
+				return t.notNull(rel.ColumnByNum(k.Columns[0]))
+			case k.Period:
+				return ddl.ErrEmptyPeriod(rel, k)
+			}
 			e := t.base(pgerr.CheckViolation, "new row for relation \"%s\" violates check constraint \"%s\"", rel.Name, k.Name)
 			e.Constraint = k.Name
 			e.Detail = t.rowText(strings.Split(t.raw.Column, ","))

@@ -64,7 +64,7 @@ func (p *Parameter) settable() error {
 // ForRole checks a value of ALTER ROLE and ALTER DATABASE, and returns it as it is kept.
 func ForRole(name, value string) (_ string, err error) {
 	if name != "role" {
-		_, err = New().With(name, value)
+		_, err = knowing(name).With(name, value)
 	}
 	return value, err
 }
@@ -99,7 +99,7 @@ func ForCluster(name, value string) (string, error) {
 	if p != nil && p.Context != Internal && p.changeable() != nil {
 		return "", pgerr.Unsupported("changing parameter \"%s\" is not supported", p.Name).WithHint("It has no meaning here. A node is configured by its flags.")
 	}
-	s, err := New().With(name, value)
+	s, err := knowing(name).With(name, value)
 	if err == nil {
 		value, _ = s.Get(name)
 	}

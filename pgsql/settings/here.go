@@ -5,20 +5,12 @@ import (
 	"strconv"
 	"time"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 	"polyreme/pgsql/types/charset"
 )
 
-const (
-	version    = "15.20"
-	versionNum = "150020"
-
-	maxInt = 2147483647
-)
-
-// ServerVersion is what server_version says: PostgreSQL's version whose
-// behaviour is followed, and whose server this is.
-const ServerVersion = version + " (Polyreme)"
+const maxInt = 2147483647
 
 // own are the parameters that PostgreSQL does not list: ours, and its hidden ones.
 func own() []*Parameter {
@@ -165,6 +157,9 @@ var here = map[string][]change{
 	"max_replication_slots":               {starts("100")},
 	"max_wal_senders":                     {starts("100")},
 	slotBytes:                             {starts("10240")},
+	"createrole_self_grant":               {checked(checkSelfGrant)},
+	"event_triggers":                      {only("on")},
+	"scram_iterations":                    {only("4096")},
 	"hash_mem_multiplier":                 {kept(func(s *State, value string) { s.HashFactor, _ = strconv.ParseFloat(value, 64) })},
 	"idle_in_transaction_session_timeout": {limit(func(s *State) *time.Duration { return &s.IdleInTransaction })},
 	"idle_session_timeout":                {limit(func(s *State) *time.Duration { return &s.IdleTimeout })},
@@ -199,8 +194,8 @@ var here = map[string][]change{
 	"log_statement":               {kept(func(s *State, value string) { s.LogStatement = value })},
 	"log_min_duration_statement":  {limit(func(s *State) *time.Duration { return &s.LogSlowerThan })},
 	"server_encoding":             {reported, always("UTF8")},
-	"server_version":              {reported, always(ServerVersion)},
-	"server_version_num":          {always(versionNum)},
+	"server_version":              {reported, ofLevel(level.Level.ServerVersion)},
+	"server_version_num":          {ofLevel(level.Level.ServerVersionNum)},
 	"session_replication_role":    {kept(func(s *State, value string) { s.Replica = value == "replica" })},
 	"standard_conforming_strings": {reported, kept(func(s *State, value string) { s.ConformingStrings = value == "on" })},
 	"statement_timeout":           {limit(func(s *State) *time.Duration { return &s.StatementTimeout })},

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire/pgerr"
@@ -32,8 +33,9 @@ type State struct {
 
 	// Derived values.
 	Env             types.Env
-	SearchPath      []string // as set, "$user" not replaced
-	Temporary       string   // TemporarySchema of a log entry, "" for none
+	Level           level.Level // of the database
+	SearchPath      []string    // as set, "$user" not replaced
+	Temporary       string      // TemporarySchema of a log entry, "" for none
 	ReadConsistency Consistency
 	QuorumReads     bool // polyreme.read_proof says so
 	Timeouts
@@ -149,13 +151,16 @@ func (s *State) Changed() []Pair {
 // Get returns the value of the parameter name as it is kept, without its unit.
 func (s *State) Get(name string) (string, bool) {
 	name = lower(name)
-	if v, ok := s.set[name]; ok {
-		return v, true
+	p := lookup[name]
+	switch v, isSet := s.set[name]; {
+	case p != nil && !p.existsAt(s.Level):
+		return "", false
+	case isSet || p == nil:
+		return v, isSet
+	case p.byLevel != nil:
+		return p.byLevel(s.Level), true
 	}
-	if p := lookup[name]; p != nil {
-		return p.Default, true
-	}
-	return "", false
+	return p.Default, true
 }
 
 // Is tells whether a parameter has a value.
@@ -180,7 +185,7 @@ func (s *State) Show(name string) (string, error) {
 // It answers PostgreSQL's errors for unknown names and invalid values.
 func (s *State) With(name, value string) (*State, error) {
 	p := Lookup(name)
-	if p == nil {
+	if p == nil || !p.existsAt(s.Level) {
 		if !strings.Contains(name, ".") {
 			return nil, unknown(name)
 		}
@@ -246,7 +251,7 @@ func (s *State) WithoutOwn(prefix string) (_ *State, names []string) {
 // in base.
 func (s *State) ResetTo(base *State, name string) (*State, error) {
 	p := Lookup(name)
-	if p == nil {
+	if p == nil || !p.existsAt(s.Level) {
 		if !strings.Contains(name, ".") {
 			return nil, unknown(name)
 		}

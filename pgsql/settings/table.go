@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 )
 
@@ -61,6 +62,9 @@ type Parameter struct {
 	Description string
 	Extra       string // more of the description
 
+	since   level.Level              // the first level that has it
+	byLevel func(level.Level) string // gives its value; nil where that does not follow from the level
+
 	octal bool // shown in base 8
 	// supported are the values that this server has of those that PostgreSQL
 	// has, nil for all.
@@ -84,7 +88,7 @@ var (
 
 // read makes the table of PostgreSQL's parameters, as they are here, and our own.
 func read() []*Parameter {
-	all := slices.Concat(own(), ofAuthority([]string{noShowAll}), ofArchive(), ofAudit(), ofLeader(), ofBackground())
+	all := slices.Concat(own(), ofAuthority([]string{noShowAll}), ofArchive(), ofAudit(), ofLeader(), ofBackground(), ofLevels())
 	for line := range strings.Lines(postgres) {
 		all = append(all, parameterOf(strings.Split(strings.TrimSuffix(line, "\n"), "\t")))
 	}
@@ -169,12 +173,12 @@ func Lookup(name string) *Parameter { return lookup[lower(name)] }
 // noShowAll is the flag of parameters that only SHOW with their name shows.
 const noShowAll = "NO_SHOW_ALL"
 
-// All returns the parameters that SHOW ALL lists, ordered by name.
-func All() []*Parameter {
+// All returns the parameters that SHOW ALL lists at a level, ordered by name.
+func All(at level.Level) []*Parameter {
 	all := make([]*Parameter, 0, len(parameters))
 	for _, p := range parameters {
-		if !slices.Contains(p.Flags, noShowAll) {
-			all = append(all, p)
+		if !slices.Contains(p.Flags, noShowAll) && p.existsAt(at) {
+			all = append(all, p.at(at))
 		}
 	}
 	return all

@@ -13,7 +13,8 @@
 //	               function ("proc") that it belongs to, if that has no namesake
 //	pronargs=*     follows from the row and those before it, unless it is given
 //
-// later.txt has rows in the form of pg_proc.txt for the functions of PostgreSQL 16 to 18 (SelectLater).
+// later.txt has rows in the form of pg_proc.txt for the functions of PostgreSQL 16 to 18. level18.txt has, in the form of
+// polyreme.txt, what else a database gets at level 18 (Open18). PostgreSQL 18 writes both (TestLaterRows and TestLevel18Rows -rewrite).
 //
 // Values are in COPY's text format. docs/hacking.md tells how to add rows.
 //

@@ -109,6 +109,9 @@ func oids(catalog string) map[string]string {
 	all := make(map[string]string, strings.Count(rows, "\n"))
 	addNames(all, rows)
 	addNames(all, own()[catalog])
+	if catalog != "pg_proc" { // a new function may have the name by which rows refer to an old one
+		addNames(all, level18()[catalog])
+	}
 	return all
 }
 

@@ -139,10 +139,3 @@ func (t *Table) read(places []int, yield func(row []string) bool) {
 		}
 	}
 }
-
-// SelectLater is Select for the functions that PostgreSQL 16 to 18 have added. Statements can call them, but pg_proc does not list them.
-func SelectLater(columns string) iter.Seq[[]string] {
-	t := Open("pg_proc")
-	t.text = [2]string{file("later")}
-	return t.selected(columns)
-}

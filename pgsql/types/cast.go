@@ -388,6 +388,9 @@ func convertDatetime(from, to OID, v Value, env *Env) (r Value, done bool, err e
 	case from == TimeOID && to == IntervalOID:
 		return Interval{Micros: n}.Value(), true, nil
 	case from == IntervalOID && to == TimeOID:
+		if IntervalOf(v).Infinite {
+			return v, true, pgerr.New(pgerr.DatetimeFieldOverflow, "cannot convert infinite interval to time")
+		}
 		us := IntervalOf(v).Micros
 		n = us - floorDiv64(us, usPerDay)*usPerDay
 	default:

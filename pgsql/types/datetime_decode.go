@@ -318,6 +318,9 @@ func (d *dtDecoder) word(i int) (dtMask, dtError) {
 		}
 		return maskZone, dtOK
 	}
+	if text == "+infinity" && !d.env.oldInput() {
+		text = text[1:]
+	}
 	kind, value, _ := dateToken(text)
 	switch kind {
 	case wordIgnore:

@@ -24,7 +24,9 @@ func TimestamptzAdd(ts int64, i Interval, loc *time.Location) (int64, error) {
 }
 
 func addInterval(ts int64, i Interval, zone zoneSpec) (int64, error) {
-	if isInfiniteTimestamp(ts) {
+	if i.Infinite {
+		return addInfiniteInterval(ts, i)
+	} else if isInfiniteTimestamp(ts) {
 		return ts, nil
 	}
 	if i.Months != 0 || i.Days != 0 {
@@ -101,7 +103,7 @@ func TimestampAge(a, b int64) (Interval, error) {
 	}
 	t := civil{hour: d[3], minute: d[4], second: d[5], micros: d[6]}
 	s := int32(sign)
-	return Interval{s * int32(d[0]*monthsPerYear+d[1]), s * int32(d[2]), int64(sign) * t.timeOfDay()}, nil
+	return Interval{s * int32(d[0]*monthsPerYear+d[1]), s * int32(d[2]), int64(sign) * t.timeOfDay(), false}, nil
 }
 
 // TimestamptzAge is TimestampAge of the wall-clock times in loc (nil is UTC).
@@ -193,7 +195,9 @@ func TimestamptzAtZone(zone string, ts int64) (int64, error) {
 
 // intervalZone takes an interval for an offset.
 func intervalZone(i Interval) (zoneSpec, error) {
-	if i.Months != 0 || i.Days != 0 {
+	if i.Infinite {
+		return zoneSpec{}, pgerr.New(pgerr.InvalidParameterValue, "interval time zone \"%s\" must be finite", i.infiniteWord())
+	} else if i.Months != 0 || i.Days != 0 {
 		return zoneSpec{}, pgerr.New(pgerr.InvalidParameterValue,
 			"interval time zone \"%s\" must not include months or days", i.Append(nil, IntervalPostgres))
 	}
@@ -356,7 +360,7 @@ func MakeInterval(years, months, weeks, days, hours, minutes int, seconds float6
 	if m != int64(int32(m)) || d != int64(int32(d)) || math.Abs(us) >= 1<<62 {
 		return Interval{}, intervalOutOfRange()
 	}
-	return Interval{int32(m), int32(d), int64(hours)*usPerHour + int64(minutes)*usPerMinute + int64(math.RoundToEven(us))}, nil
+	return Interval{int32(m), int32(d), int64(hours)*usPerHour + int64(minutes)*usPerMinute + int64(math.RoundToEven(us)), false}, nil
 }
 
 // DateBin is date_bin: ts cut to strides from origin.
@@ -366,6 +370,8 @@ func DateBin(stride Interval, ts, origin int64) (int64, error) {
 		return ts, nil
 	case isInfiniteTimestamp(origin):
 		return 0, pgerr.New(pgerr.DatetimeFieldOverflow, "origin out of range")
+	case stride.Infinite:
+		return 0, pgerr.New(pgerr.DatetimeFieldOverflow, "timestamps cannot be binned into infinite intervals")
 	case stride.Months != 0:
 		return 0, pgerr.New(pgerr.FeatureNotSupported, "timestamps cannot be binned into intervals containing months or years")
 	}

@@ -90,7 +90,11 @@ func Extract(name string, oid OID, v Value, env *Env) (n Numeric, null bool, err
 	case TimetzOID:
 		n, ok = extractTimetz(field, TimetzOf(v))
 	case IntervalOID:
-		n, ok = extractInterval(field, IntervalOf(v))
+		if i := IntervalOf(v); i.Infinite {
+			n, null, ok = extractInfiniteInterval(field, i)
+		} else {
+			n, ok = extractInterval(field, i)
+		}
 	default:
 		return Numeric{}, false, unsupportedType(oid)
 	}
@@ -424,6 +428,9 @@ func DateTruncInterval(name string, i Interval) (Interval, error) {
 	if field == 0 || field >= fieldEpoch {
 		return Interval{}, unitError(name, field, "interval")
 	}
+	if i.Infinite && unit != unitWeek {
+		return i, nil
+	}
 	cut := func(n *int64, unit int64) { *n = *n / unit * unit }
 	months, days := int64(i.Months), int64(i.Days)
 	switch unit {
@@ -455,7 +462,7 @@ func DateTruncInterval(name string, i Interval) (Interval, error) {
 	if unit >= unitDay {
 		i.Micros = 0
 	}
-	return Interval{int32(months), int32(days), i.Micros}, nil
+	return Interval{int32(months), int32(days), i.Micros, false}, nil
 }
 
 // ToTimestamp is to_timestamp(double precision): seconds since 1970.

@@ -288,6 +288,9 @@ func (f *DateFormat) ToChar(oid OID, v Value, env *Env) (text string, ok bool, e
 		d.civil = splitTimestamp(ts)
 		d.yday = julianDay(d.year, d.month, d.day) - julianDay(d.year, 1, 1) + 1
 	case IntervalOID:
+		if IntervalOf(v).Infinite {
+			return "", false, nil
+		}
 		p := IntervalOf(v).parts()
 		d.interval = true
 		d.civil = civil{

@@ -18,17 +18,21 @@ func init() {
 }
 
 // Interval is PostgreSQL's interval. Its storage form is the TEXT of the three
-// numbers in decimal with a blank between.
+// numbers in decimal with a blank between, or the word of an infinite one.
 type Interval struct {
-	Months int32
-	Days   int32
-	Micros int64
+	Months   int32
+	Days     int32
+	Micros   int64
+	Infinite bool // interval_infinite.go
 }
 
 // Value returns the storage form of i.
 func (i Interval) Value() Value { return TextBytes(i.appendStored(nil)) }
 
 func (i Interval) appendStored(dst []byte) []byte {
+	if i.Infinite {
+		return append(dst, i.infiniteWord()...)
+	}
 	dst = strconv.AppendInt(dst, int64(i.Months), 10)
 	dst = strconv.AppendInt(append(dst, ' '), int64(i.Days), 10)
 	return strconv.AppendInt(append(dst, ' '), i.Micros, 10)
@@ -46,12 +50,15 @@ func parseStoredInterval(s []byte) Interval {
 		}
 		v, _, ok := parseInt(s[:end])
 		if !ok {
+			if i, infinite := parseInfiniteInterval(s); infinite {
+				return i
+			}
 			return Interval{}
 		}
 		n[k] = v
 		s = s[min(end+1, len(s)):]
 	}
-	return Interval{int32(n[0]), int32(n[1]), n[2]}
+	return Interval{int32(n[0]), int32(n[1]), n[2], false}
 }
 
 // CompareIntervalText orders two intervals in storage form; it is the collation
@@ -85,35 +92,49 @@ func intervalOutOfRange() error {
 
 // Neg returns -i.
 func (i Interval) Neg() (Interval, error) {
+	if i.Infinite {
+		return InfiniteInterval(-i.Sign()), nil
+	}
 	if i.Months == math.MinInt32 || i.Days == math.MinInt32 || i.Micros == math.MinInt64 {
 		return Interval{}, intervalOutOfRange()
 	}
-	return Interval{-i.Months, -i.Days, -i.Micros}, nil
+	return Interval{-i.Months, -i.Days, -i.Micros, false}, nil
 }
 
 // Add returns i + j, field by field.
 func (i Interval) Add(j Interval) (Interval, error) {
+	if i.Infinite || j.Infinite {
+		return i.addInfinite(j)
+	}
 	months, days := int64(i.Months)+int64(j.Months), int64(i.Days)+int64(j.Days)
 	micros := i.Micros + j.Micros
 	if months != int64(int32(months)) || days != int64(int32(days)) || (micros > i.Micros) != (j.Micros > 0) {
 		return Interval{}, intervalOutOfRange()
 	}
-	return Interval{int32(months), int32(days), micros}, nil
+	return Interval{int32(months), int32(days), micros, false}, nil
 }
 
 // Sub returns i - j.
 func (i Interval) Sub(j Interval) (Interval, error) {
+	if j.Infinite {
+		return i.addInfinite(InfiniteInterval(-j.Sign()))
+	} else if i.Infinite {
+		return i, nil
+	}
 	months, days := int64(i.Months)-int64(j.Months), int64(i.Days)-int64(j.Days)
 	micros := i.Micros - j.Micros
 	if months != int64(int32(months)) || days != int64(int32(days)) || (micros < i.Micros) != (j.Micros > 0) {
 		return Interval{}, intervalOutOfRange()
 	}
-	return Interval{int32(months), int32(days), micros}, nil
+	return Interval{int32(months), int32(days), micros, false}, nil
 }
 
 // Mul returns i times factor; fractions of months and days go down to days and
 // microseconds.
 func (i Interval) Mul(factor float64) (Interval, error) {
+	if i.Infinite {
+		return i.MulInfinite(factor)
+	}
 	return i.scale(func(x float64) float64 { return float64(x * factor) })
 }
 
@@ -121,6 +142,8 @@ func (i Interval) Mul(factor float64) (Interval, error) {
 func (i Interval) Div(divisor float64) (Interval, error) {
 	if divisor == 0 {
 		return Interval{}, divisionByZero()
+	} else if i.Infinite {
+		return i.MulInfinite(divisor / math.Abs(divisor)) // NaN for an infinite divisor
 	}
 	return i.scale(func(x float64) float64 { return float64(x / divisor) })
 }
@@ -159,13 +182,16 @@ func roundMicro(f float64) float64 { return math.RoundToEven(float64(f*usPerSeco
 
 // JustifyHours turns each 24 hours into a day.
 func (i Interval) JustifyHours() (Interval, error) {
+	if i.Infinite {
+		return i, nil
+	}
 	whole := i.Micros / usPerDay
 	micros := i.Micros - whole*usPerDay
 	days := int64(i.Days) + whole
 	if days != int64(int32(days)) {
 		return Interval{}, intervalOutOfRange()
 	}
-	r := Interval{i.Months, int32(days), micros}
+	r := Interval{i.Months, int32(days), micros, false}
 	r.alignDays()
 	return r, nil
 }
@@ -184,12 +210,15 @@ func (i *Interval) alignDays() {
 
 // JustifyDays turns each 30 days into a month.
 func (i Interval) JustifyDays() (Interval, error) {
+	if i.Infinite {
+		return i, nil
+	}
 	whole := i.Days / daysPerMonth
 	months := int64(i.Months) + int64(whole)
 	if months != int64(int32(months)) {
 		return Interval{}, intervalOutOfRange()
 	}
-	r := Interval{int32(months), i.Days - whole*daysPerMonth, i.Micros}
+	r := Interval{int32(months), i.Days - whole*daysPerMonth, i.Micros, false}
 	switch {
 	case r.Months > 0 && r.Days < 0:
 		r.Days += daysPerMonth
@@ -203,6 +232,9 @@ func (i Interval) JustifyDays() (Interval, error) {
 
 // Justify is justify_interval: hours, days, and signs that agree.
 func (i Interval) Justify() (Interval, error) {
+	if i.Infinite {
+		return i, nil
+	}
 	whole := i.Micros / usPerDay
 	days := int64(i.Days) + whole
 	micros := i.Micros - whole*usPerDay
@@ -219,7 +251,7 @@ func (i Interval) Justify() (Interval, error) {
 	if months != int64(int32(months)) || days != int64(int32(days)) {
 		return Interval{}, intervalOutOfRange()
 	}
-	r := Interval{int32(months), int32(days), micros}
+	r := Interval{int32(months), int32(days), micros, false}
 	r.alignDays()
 	return r, nil
 }
@@ -241,6 +273,9 @@ func intervalRecv(typmod int32, data []byte) (Value, error) {
 		Micros: int64(binary.BigEndian.Uint64(data)),
 		Days:   int32(binary.BigEndian.Uint32(data[8:])),
 		Months: int32(binary.BigEndian.Uint32(data[12:])),
+	}
+	if infinite := InfiniteInterval(i.Sign()); i.Months == infinite.Months && i.Days == infinite.Days && i.Micros == infinite.Micros {
+		i = infinite
 	}
 	return i.ApplyTypmod(typmod).Value(), nil
 }
@@ -355,7 +390,7 @@ var intervalModifier = modifier{
 
 // ApplyTypmod cuts i to the fields of the typmod and rounds its seconds.
 func (i Interval) ApplyTypmod(typmod int32) Interval {
-	if typmod < 0 {
+	if typmod < 0 || i.Infinite {
 		return i
 	}
 	fields, precision := splitIntervalTypmod(typmod)

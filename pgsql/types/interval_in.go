@@ -161,7 +161,7 @@ func (s *intervalSum) interval() (Interval, bool) {
 	if months != int64(int32(months)) {
 		return Interval{}, false
 	}
-	return Interval{int32(months), int32(s.days), s.micros}, true
+	return Interval{int32(months), int32(s.days), s.micros, false}, true
 }
 
 // Masks of what an interval's fields gave, each at most once.
@@ -188,6 +188,11 @@ func ParseInterval(text []byte, typmod int32, env *Env) (Interval, error) {
 	sum, e := decodeInterval(text, fields, orDefault(env).IntervalStyle)
 	if e == dtBadFormat {
 		sum, e = decodeISOInterval(string(text))
+	}
+	if e != dtOK {
+		if i, infinite := parseInfiniteInterval(text); infinite && !env.oldInput() {
+			return i, nil
+		}
 	}
 	if e == dtOK && sum.overflow {
 		e = dtFieldOverflow

@@ -35,6 +35,9 @@ func intervalOut(dst []byte, v Value, env *Env) []byte {
 
 // Append appends i in the given style.
 func (i Interval) Append(dst []byte, style IntervalStyle) []byte {
+	if i.Infinite {
+		return append(dst, i.infiniteWord()...)
+	}
 	p := i.parts()
 	switch style {
 	case IntervalPostgresVerbose:

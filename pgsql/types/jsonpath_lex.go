@@ -2,8 +2,10 @@ package types
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"polyreme/pgwire/pgerr"
@@ -32,6 +34,7 @@ var pathWords = []string{
 type pathLexer struct {
 	text []byte
 	pos  int
+	env  *Env // may be nil
 
 	tok   pathToken
 	word  string // the keyword that a name is
@@ -131,6 +134,9 @@ func (l *pathLexer) skip() error {
 }
 
 func (l *pathLexer) number() error {
+	if l.laterNumber() {
+		return nil
+	}
 	s, n := l.text[l.pos:], 0
 	digits := func() int {
 		from := n
@@ -333,4 +339,31 @@ func (l *pathLexer) character(r rune) error {
 	}
 	l.value = utf8.AppendRune(l.value, r)
 	return nil
+}
+
+// laterPathNumber matches a number with the prefixes and underscores of PostgreSQL 16. No underscore follows a prefix here.
+var laterPathNumber = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(?i:0x[\da-f](_?[\da-f])*|0o[0-7](_?[0-7])*|0b[01](_?[01])*|` +
+		`((0|[1-9](_?\d)*)(\.(\d(_?\d)*)?)?|\.\d(_?\d)*)(e[-+]?\d(_?\d)*)?)`)
+})
+
+// laterNumber takes a number that has one of those forms. After a dot it stays a key, which it is in PostgreSQL 15.
+func (l *pathLexer) laterNumber() bool {
+	s := l.text[l.pos:]
+	at := slices.IndexFunc(s, func(c byte) bool { return !isDigit(c) && strings.IndexByte(".eE", c) < 0 })
+	if at < 0 || s[at] != '_' && Radix(s[at]) == 0 || l.tok == "." || l.env.oldInput() {
+		return false
+	}
+	n := len(laterPathNumber().Find(s))
+	plain := PlainDigits(s[:n])
+	if n <= at || plain == nil || n < len(s) && isPathLetter(s[n]) {
+		return false
+	}
+	tok := pathInteger
+	if bytes.ContainsAny(plain, ".eE") {
+		tok = pathNumber
+	}
+	l.take(tok, n)
+	l.value = plain
+	return true
 }

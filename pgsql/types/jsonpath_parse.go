@@ -15,7 +15,7 @@ const (
 
 // ParsePath reads a jsonpath, as PostgreSQL's jsonpath_gram.y does. env may be nil.
 func ParsePath(text []byte, env *Env) (path *Path, err error) {
-	p := pathParser{pathLexer: pathLexer{text: text}, env: env}
+	p := pathParser{pathLexer: pathLexer{text: text, env: env}}
 	defer func() {
 		switch r := recover().(type) {
 		case nil:
@@ -46,7 +46,6 @@ func ParsePath(text []byte, env *Env) (path *Path, err error) {
 // pathParser reads by recursive descent; it panics with a pathFailure.
 type pathParser struct {
 	pathLexer
-	env    *Env
 	depth  int
 	tokens int
 }

@@ -93,10 +93,13 @@ func (g *Gate) challenge(ctx context.Context, s *catalog.Shared, c *pgwire.Candi
 	if rule.Method == hba.Reject {
 		return refusal("pg_hba.conf rejects connection for %s", who)
 	}
-	if err := g.checkCertificate(s, rule, c); err != nil || rule.Method == hba.Trust || rule.Method == hba.Cert {
+	if err := g.checkCertificate(s, rule, c); err != nil || rule.Method == hba.Trust {
 		return err
 	}
-	switch rule.Method {
+	switch c.Proved = rule.Method + ":" + c.User; rule.Method {
+	case hba.Cert:
+		c.Proved = rule.Method + ":" + c.TLS.PeerCertificates[0].Subject.String()
+		return nil
 	case hba.LDAP:
 		return g.byDirectory(ctx, rule, c, from)
 	case hba.OAuth:

@@ -12,8 +12,9 @@ import (
 )
 
 // Settings returns those with which a session begins: of the cluster, the database, the role, and the client.
-func Settings(s *catalog.Shared, start pgwire.Startup) (*settings.State, error) {
-	state, role, database := settings.New(), s.Attributes(start.Role), s.Current().OID
+func Settings(cat *catalog.Catalog, start pgwire.Startup) (*settings.State, error) {
+	s := cat.Shared
+	state, role, database := settings.New().AtLevel(cat.Level), s.Attributes(start.Role), s.Current().OID
 	for _, set := range s.System {
 		if name, value, _ := strings.Cut(set, "="); !settings.IsRecord(name) && (role.Superuser || name != settings.HBA && name != settings.Ident) {
 			state = state.Override(name, value)

@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
@@ -73,11 +74,17 @@ func Genesis(now time.Time) *raftlog.Entry {
 	return e
 }
 
-// GenesisIn is Genesis for a cluster whose first databases have a locale.
-func GenesisIn(now time.Time, locale catalog.LocaleNames) *raftlog.Entry {
+// GenesisIn is Genesis for a cluster whose first databases have a locale, unless that is "", and a level.
+func GenesisIn(now time.Time, locale string, at level.Level) *raftlog.Entry {
 	e, edit := Genesis(now), catalog.Empty().Edit()
-	for i := range edit.Shared().Databases {
-		edit.Shared().Databases[i].LocaleNames = locale
+	if locale == "" && at == level.V15 {
+		return e
+	}
+	shared := edit.Shared()
+	for i := range shared.Databases {
+		if shared.RaiseDatabase(&shared.Databases[i], at); locale != "" {
+			shared.Databases[i].LocaleNames = catalog.LocaleNamed(locale)
+		}
 	}
 	addOperations(e, edit.Operations())
 	return e
@@ -96,6 +103,13 @@ func Change(edit *catalog.Edit) *raftlog.Entry {
 	edit.ReliesOn(func(oid uint32, version uint64) {
 		e.Dependencies = append(e.Dependencies, raftlog.Dependency{Relation: oid, Version: raftlog.SchemaVersion(version)})
 	})
+	return e
+}
+
+// Raise is the entry that brings the file with a catalog to the level of its database.
+func Raise(cat *catalog.Catalog, oids *catalog.OIDs) *raftlog.Entry {
+	e := &raftlog.Entry{ChangesSchema: true, Dependencies: []raftlog.Dependency{{Relation: 0, Version: raftlog.SchemaVersion(cat.Version)}}}
+	addOperations(e, cat.Raise(oids))
 	return e
 }
 

@@ -394,7 +394,7 @@ func (d ddl) modeFor(was *catalog.Relation, before, after *catalog.Catalog) lock
 		return locks.AccessExclusive
 	case (was.Bound != nil || is.Bound != nil) && before.Edit().PartitionConstraint(was) != after.Edit().PartitionConstraint(is):
 		return locks.AccessExclusive // it may take other rows now
-	case !SameRows(was, is) || !alike(was.Constraints, is.Constraints) || !alike(was.Indexes, is.Indexes) ||
+	case !SameRows(was, is) || !alike(was.Constraints, is.Constraints) || !alike(was.NotNulls, is.NotNulls) || !alike(was.Indexes, is.Indexes) ||
 		!reflect.DeepEqual(was.View, is.View) || was.Owner != is.Owner ||
 		was.Key != nil && len(before.AllChildren(was.OID)) != len(after.AllChildren(was.OID)):
 		return d.mode

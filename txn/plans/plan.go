@@ -258,7 +258,7 @@ func (p *Plan) Fits(cat *catalog.Catalog) bool {
 // Carry returns the plan for another catalog, in which nothing has changed that it is
 // about, or nil.
 func (p *Plan) Carry(cat *catalog.Catalog) *Plan {
-	if p.Private || !p.Holds(cat) {
+	if p.Private || p.Catalog.Level != cat.Level || !p.Holds(cat) {
 		return nil
 	}
 	return p.Keep(cat)

@@ -125,7 +125,7 @@ func SameColumns(was, is *catalog.Relation) bool {
 	if was == is || was == nil || is == nil {
 		return was == is
 	}
-	return was.Name == is.Name && was.Schema == is.Schema && was.RowID == is.RowID && alike(was.Columns, is.Columns)
+	return was.Name == is.Name && was.Schema == is.Schema && was.RowID == is.RowID && alike(was.ColumnsValidatedIn(is), is.Columns)
 }
 
 // OnlyWider tells whether changes of rows that were made for one definition of a table do the same under a later one, CHECK

@@ -109,7 +109,7 @@ func and(condition string) string {
 // describeForeignKeys finds the foreign keys whose parents others may change.
 func (f *Finder) describeForeignKeys(c *changing) {
 	for _, con := range c.relation.Constraints {
-		if con.Kind != catalog.ForeignKey {
+		if con.Kind != catalog.ForeignKey || con.NotEnforced {
 			continue
 		}
 		own := c.over(con.Columns)
@@ -147,7 +147,9 @@ func (s Scope) parentsOf(cat *catalog.Catalog, con *catalog.Constraint) (keys []
 		for i, num := range con.RefColumns {
 			columns[i] = k.match.Operand(i, parent.Column(named.ColumnByNum(num).Name).Physical)
 		}
-		if parent != named || len(columns) > 1 || columns[0] != parent.RowID {
+		if last := len(columns) - 1; con.Period { // all rows that help to cover the period
+			k.sql = byValues(parent, columns[:last]) + " AND " + catalog.OverlapsSQL(named.ColumnByNum(con.RefColumns[last]).Type, columns[last], "?")
+		} else if parent != named || len(columns) > 1 || columns[0] != parent.RowID {
 			k.sql = byValues(parent, columns)
 		}
 		keys = append(keys, k)

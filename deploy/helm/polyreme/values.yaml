@@ -12,6 +12,9 @@ replicas: 3
 # archive AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and POLYREME_ARCHIVE_KEY. "" is the name of the release.
 secretName: ""
 
+# The version of PostgreSQL that the databases of a new cluster behave as: 15 or 18. "" is 15.
+postgresVersion: ""
+
 # Where the continuous archive goes, as s3://BUCKET/PATH.
 archive: ""
 

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -32,12 +33,13 @@ const (
 	Connect
 	Set
 	AlterSystem
+	Maintain
 	All = 1<<iota - 1
 )
 
-const letters = "arwdDxtXUCTcsA"
+const letters = "arwdDxtXUCTcsAm"
 
-var names = []string{"INSERT", "SELECT", "UPDATE", "DELETE", "TRUNCATE", "REFERENCES", "TRIGGER", "EXECUTE", "USAGE", "CREATE", "TEMPORARY", "CONNECT", "SET", "ALTER SYSTEM"}
+var names = []string{"INSERT", "SELECT", "UPDATE", "DELETE", "TRUNCATE", "REFERENCES", "TRIGGER", "EXECUTE", "USAGE", "CREATE", "TEMPORARY", "CONNECT", "SET", "ALTER SYSTEM", "MAINTAIN"}
 
 // Named returns the privilege of a name, 0 for none.
 func Named(name string) Rights {
@@ -51,7 +53,7 @@ func Named(name string) Rights {
 }
 
 // String names the first privilege.
-func (r Rights) String() string { return names[bits.TrailingZeros32(uint32(r|AlterSystem))] }
+func (r Rights) String() string { return names[bits.TrailingZeros32(uint32(r|Maintain))] }
 
 // Options returns the grant options for the privileges.
 func (r Rights) Options() Rights { return r << 16 }
@@ -151,15 +153,20 @@ var kinds = map[Kind][2]Rights{
 	LargeObject: {Select | Update}, Schema: {Usage | Create}, Type: {Usage, Usage}, 'p': {Set | AlterSystem}, Tablespace: {Create}, Wrapper: {Usage}, Server: {Usage},
 }
 
-// All returns the privileges that there are on such an object.
-func (k Kind) All() Rights { return kinds[k][0] }
+// All returns the privileges that there are on such an object at a level.
+func (k Kind) All(at level.Level) Rights {
+	if k == Table && at.Has(level.Maintain) {
+		return kinds[k][0] | Maintain
+	}
+	return kinds[k][0]
+}
 
-// Default is the list of a new one.
-func (k Kind) Default(owner uint32) List {
+// Default is the list of a new object.
+func (k Kind) Default(at level.Level, owner uint32) List {
 	if k == Column {
 		return List{}
 	}
-	return List{}.With(Item{Public, owner, kinds[k][1]}, Item{owner, owner, k.All()})
+	return List{}.With(Item{Public, owner, kinds[k][1]}, Item{owner, owner, k.All(at)})
 }
 
 // With adds privileges.
@@ -237,5 +244,19 @@ func (l List) Sorted() List {
 	slices.SortFunc(l, func(a, b Item) int {
 		return cmp.Or(cmp.Compare(a.Grantee, b.Grantee), cmp.Compare(a.Grantor, b.Grantor))
 	})
+	return l
+}
+
+// WithMaintain is the list of a table once MAINTAIN is a privilege. Whoever had all privileges, or all grant options, still has.
+func (l List) WithMaintain() List {
+	l, all := l.With(), Table.All(level.V15)
+	for n, i := range l {
+		if i.Rights&all == all {
+			l[n].Rights |= Maintain
+		}
+		if i.Rights.Grantable()&all == all {
+			l[n].Rights |= Maintain.Options()
+		}
+	}
 	return l
 }

@@ -313,7 +313,8 @@ type GrantRoleStmt struct {
 	Roles    []AccessPriv
 	Grantees []RoleSpec
 	AdminOpt bool
-	Inherit  Tristate // this and Set are of PostgreSQL 16
+	NoAdmin  bool     // WITH ADMIN FALSE. This and the next two are of PostgreSQL 16.
+	Inherit  Tristate // Off also for REVOKE INHERIT OPTION
 	Set      Tristate
 	Grantor  *RoleSpec
 	Behavior DropBehavior

@@ -95,30 +95,35 @@ const (
 // Constraint is a column's, a table's or a domain's constraint.
 type Constraint struct {
 	At
-	Kind              ConstraintKind
-	Name              string
-	Deferrable        bool
-	NotDeferrable     bool // NOT DEFERRABLE was written
-	InitiallyDeferred bool
-	NotValid          bool
-	NoInherit         bool
-	Expr              Expr // CHECK, DEFAULT, GENERATED
-	Always            bool // GENERATED ALWAYS (else BY DEFAULT)
-	Options           []DefElem
-	NullsNotDistinct  bool
-	Columns           []string // PRIMARY KEY, UNIQUE: keys; FOREIGN KEY: referencing columns
-	Including         []string
-	IndexName         string // USING INDEX
-	Tablespace        string
-	Exclusions        []Exclusion
-	AccessMethod      string // EXCLUDE USING
-	Where             Expr   // EXCLUDE … WHERE
-	RefTable          *RangeVar
-	RefColumns        []string
-	Match             FKMatch
-	OnUpdate          FKAction
-	OnDelete          FKAction
-	OnDeleteColumns   []string // SET NULL (…), SET DEFAULT (…)
+	Kind                        ConstraintKind
+	Name                        string
+	Deferrable                  bool
+	NotDeferrable               bool // NOT DEFERRABLE was written
+	InitiallyDeferred           bool
+	NotValid                    bool
+	Enforced                    Tristate
+	AltersTiming, AltersInherit bool // ALTER CONSTRAINT says whether it is deferrable; whether it is inherited
+	Virtual                     bool // GENERATED without STORED
+	Period                      bool // the last of Columns is WITHOUT OVERLAPS, or after PERIOD
+	RefPeriod                   bool // the last of RefColumns is after PERIOD
+	NoInherit                   bool
+	Expr                        Expr // CHECK, DEFAULT, GENERATED
+	Always                      bool // GENERATED ALWAYS (else BY DEFAULT)
+	Options                     []DefElem
+	NullsNotDistinct            bool
+	Columns                     []string // PRIMARY KEY, UNIQUE: keys; FOREIGN KEY: referencing columns
+	Including                   []string
+	IndexName                   string // USING INDEX
+	Tablespace                  string
+	Exclusions                  []Exclusion
+	AccessMethod                string // EXCLUDE USING
+	Where                       Expr   // EXCLUDE … WHERE
+	RefTable                    *RangeVar
+	RefColumns                  []string
+	Match                       FKMatch
+	OnUpdate                    FKAction
+	OnDelete                    FKAction
+	OnDeleteColumns             []string // SET NULL (…), SET DEFAULT (…)
 }
 
 // Exclusion is one element of EXCLUDE and its operator.

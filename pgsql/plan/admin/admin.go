@@ -77,7 +77,11 @@ func (p Planner) Comment(s *ast.CommentStmt) *ddl.Change {
 	switch p.Authorize(s); s.Object {
 	case ast.ObjectRole:
 		r := p.names.RoleOf(ast.RoleSpec{Name: s.Names[0]})
-		p.manage(r, "must be superuser", "must have CREATEROLE privilege")
+		if p.hasRoleRules() {
+			p.manageComment(r)
+		} else {
+			p.manage(r, "must be superuser", "must have CREATEROLE privilege")
+		}
 		p.comment(catalog.PgAuthIDOID, r.OID, text)
 	case ast.ObjectDatabase:
 		p.comment(catalog.PgDatabaseOID, p.database(s.Names[0]).OID, text)

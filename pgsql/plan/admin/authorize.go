@@ -69,7 +69,9 @@ func (p Planner) own(o *catalog.Object) {
 
 // become requires membership in a role.
 func (p Planner) become(role uint32) {
-	if !p.names.Catalog.MayBecome(p.names.Role().OID, role) {
+	if may := p.names.Catalog.MayBecome(p.names.Role().OID, role); !may && p.hasRoleRules() {
+		p.deny("must be able to SET ROLE \"%s\"", p.names.Catalog.Attributes(role).Name)
+	} else if !may {
 		p.deny("must be member of role \"%s\"", p.names.Catalog.Attributes(role).Name)
 	}
 }

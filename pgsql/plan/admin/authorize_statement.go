@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 )
 
@@ -42,7 +43,11 @@ func (p Planner) Authorize(stmt ast.Stmt) {
 		if s, ok := stmt.(*ast.CommentStmt); ok && o != nil && s.Object == ast.ObjectTableConstraint {
 			o.Word = "relation"
 		}
-		p.own(o)
+		if _, refresh := stmt.(*ast.RefreshMatViewStmt); refresh && o != nil && p.names.Catalog.Level.Has(level.Maintain) {
+			p.names.Require(acl.Maintain, o.Class, o.OID)
+		} else {
+			p.own(o)
+		}
 		if _, index := stmt.(*ast.IndexStmt); index && o != nil {
 			p.names.Require(acl.Create, catalog.PgNamespaceOID, o.Schema)
 		}

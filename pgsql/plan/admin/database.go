@@ -68,7 +68,8 @@ func (p Planner) CreateDatabase(s *ast.CreatedbStmt) *ddl.Change {
 	case len(shared.Databases) >= databasesMax:
 		p.failf(-1, pgerr.ProgramLimitExceeded, "a cluster can have at most %d databases", databasesMax)
 	}
-	d := catalog.Database{OID: shared.NewOID(), Owner: p.names.Role().OID, Name: s.Name, AllowsConnections: true, ConnectionLimit: -1, Tablespace: template.Tablespace}
+	d := catalog.Database{OID: shared.NewOID(), Owner: p.names.Role().OID, Name: s.Name, AllowsConnections: true, ConnectionLimit: -1}
+	d.Tablespace, d.Level = template.Tablespace, template.Level
 	for _, o := range s.Options {
 		p.createOption(&d, o)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/types"
@@ -54,7 +55,7 @@ func (p Planner) granting(s *ast.GrantStmt) granting {
 	case s.Privileges == nil:
 		g.rights = acl.All
 	}
-	valid := on.kind.All()
+	valid := on.kind.All(p.names.Catalog.Level)
 	if on.kind == acl.Table && s.Target != ast.GrantDefaults {
 		valid |= acl.Usage
 	} // it may be a sequence
@@ -84,8 +85,10 @@ func (p Planner) right(name string, valid acl.Rights, word string) acl.Rights {
 	switch {
 	case name == "":
 		return acl.All
-	case name == "maintain" && valid&acl.Table.All() == acl.Table.All(): // the dumps of PostgreSQL 17 and later have it
+	case one == acl.Maintain && valid&(acl.Truncate|acl.Maintain) == acl.Truncate: // at level 15; the dumps of PostgreSQL 17 and later have it
 		p.names.Warning(pgerr.Warning, "privilege MAINTAIN has no effect: only its owner maintains a table")
+		p.names.Hint("It is a privilege in a database whose " + level.Setting + " is " + level.Maintain.String() + ".")
+		return 0
 	case one == 0 && name != "rule":
 		p.failf(-1, pgerr.SyntaxError, "unrecognized privilege type \"%s\"", name)
 	case one&^valid != 0:
@@ -149,7 +152,7 @@ func (g granting) onAllIn(schema uint32) {
 
 func (g granting) onRelation(r *catalog.Relation) {
 	o := r.Object()
-	switch foreign := g.rights != acl.All && g.rights&^o.Kind.All() != 0; {
+	switch foreign := g.rights != acl.All && g.rights&^o.Kind.All(g.names.Catalog.Level) != 0; {
 	case r.Index != nil:
 		g.failf(-1, pgerr.WrongObjectType, "\"%s\" is an index", r.Name)
 	case r.Kind == catalog.KindComposite:
@@ -169,14 +172,14 @@ func (g granting) onRelation(r *catalog.Relation) {
 	}
 	for _, one := range g.s.Privileges {
 		for _, name := range one.Columns {
-			g.on(o.Column(g.names.TargetColumn(r, &ast.ResTarget{At: ast.NoPos, Name: name}).Num), g.right(one.Name, acl.Column.All(), "column"))
+			g.on(o.Column(g.names.TargetColumn(r, &ast.ResTarget{At: ast.NoPos, Name: name}).Num), g.right(one.Name, acl.Column.All(g.names.Catalog.Level), "column"))
 		}
 	}
 }
 
 // on changes the privileges on an object, as far as the current role has their grant options.
 func (g granting) on(o *catalog.Object, rights acl.Rights) {
-	wanted, list := rights&o.Kind.All(), g.ddl.Edit.ACL(o)
+	wanted, list := rights&o.Kind.All(g.names.Catalog.Level), g.ddl.Edit.ACL(o)
 	if wanted == 0 {
 		return
 	}
@@ -264,8 +267,15 @@ func (p Planner) AlterDefaults(s *ast.AlterDefaultPrivilegesStmt) *ddl.Change {
 	}
 	for _, spec := range roles {
 		d := catalog.DefaultACL{Role: p.names.RoleOf(spec).OID, Kind: kind}
-		change := func(list acl.List) acl.List { return g.changed(list, d.Role, d.Role, g.rights&kind.All()) }
-		if p.become(d.Role); s.Schemas == nil {
+		change := func(list acl.List) acl.List {
+			return g.changed(list, d.Role, d.Role, g.rights&kind.All(p.names.Catalog.Level))
+		}
+		if !p.hasRoleRules() {
+			p.become(d.Role)
+		} else if !p.names.Catalog.ActsAs(p.names.Role().OID, d.Role) {
+			p.deny("permission denied to change default privileges")
+		}
+		if s.Schemas == nil {
 			p.changeDefault(d, change)
 		}
 		for _, name := range s.Schemas {
@@ -279,7 +289,7 @@ func (p Planner) AlterDefaults(s *ast.AlterDefaultPrivilegesStmt) *ddl.Change {
 func (p Planner) changeDefault(d catalog.DefaultACL, change func(acl.List) acl.List) {
 	var usual acl.List
 	if d.Schema == 0 {
-		usual = d.Kind.Default(d.Role)
+		usual = d.Kind.Default(p.names.Catalog.Level, d.Role)
 	}
 	all := slices.Clone(p.ddl.Edit.Defaults)
 	at := slices.IndexFunc(all, func(o catalog.DefaultACL) bool { return o.Role == d.Role && o.Schema == d.Schema && o.Kind == d.Kind })

@@ -61,7 +61,7 @@ func (p Planner) giveLargeObjects(where string, to uint32) {
 }
 
 func (g granting) onLargeObject(name string) {
-	rights := g.rights & acl.LargeObject.All()
+	rights := g.rights & acl.LargeObject.All(g.names.Catalog.Level)
 	grantor := g.grantorSQL(rights)
 	where := g.largeObjectFor(name, grantor)
 	for _, grantee := range g.grantees {

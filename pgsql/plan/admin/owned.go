@@ -99,7 +99,9 @@ func (p Planner) DropOwned(s *ast.DropOwnedStmt) *ddl.Change {
 				p.ddl.Edit.SetACL(h.Object, slices.DeleteFunc(p.stripped(p.ddl.Edit.ACL(h.Object), h.Owner, role).With(), func(i acl.Item) bool { return i.Grantor == role }))
 			}
 		}
-		p.dropLargeObjects(role)
+		if p.dropLargeObjects(role); p.hasRoleRules() {
+			p.revokeGrantedBy(role)
+		}
 		p.leavePolicies(role)
 		p.ddl.Edit.SetDefaults(slices.DeleteFunc(slices.Clone(p.ddl.Edit.Defaults), func(d catalog.DefaultACL) bool { return d.Role == role }))
 		for _, d := range p.ddl.Edit.Defaults {

@@ -8,8 +8,10 @@ import (
 
 	"polyreme/pgsql/auth/password"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -44,6 +46,8 @@ func (p Planner) CreateRole(s *ast.CreateRoleStmt) *ddl.Change {
 	shared, options := p.ddl.Edit.Shared(), p.options(s.Options)
 	r := &catalog.Role{OID: shared.NewOID(), Name: s.Name, Inherit: true, CanLogin: s.Kind == "USER", ConnectionLimit: -1}
 	switch p.setAttributes(r, s.Options); {
+	case p.hasRoleRules():
+		p.checkCreator(r)
 	case p.names.Role().Superuser || r.Superuser:
 	case r.Replication:
 		p.deny("must be superuser to create replication users")
@@ -55,6 +59,9 @@ func (p Planner) CreateRole(s *ast.CreateRoleStmt) *ddl.Change {
 	shared.Roles = append(shared.Roles, *r)
 	for _, group := range p.roles(options["addroleto"]) {
 		p.addMember(group, r, p.names.Role().OID, false)
+	}
+	if p.hasRoleRules() {
+		p.grantToCreator(r)
 	}
 	for _, list := range []string{"adminmembers", "rolemembers"} {
 		if members, _ := options[list].(ast.DefList); slices.ContainsFunc(members, func(m ast.DefArg) bool { return m.(ast.DefRole).Role.Name == r.Name }) {
@@ -120,6 +127,8 @@ func (p Planner) AlterRole(s *ast.AlterRoleStmt) *ddl.Change {
 	r, options := p.ddl.Edit.Shared().RoleByOID(p.names.RoleOf(s.Role).OID), p.options(s.Options)
 	switch _, sets := options["password"]; {
 	case p.names.Role().Superuser:
+	case p.hasRoleRules():
+		p.checkAlterer(r, options)
 	case r.Superuser || options["superuser"] != nil:
 		p.deny("must be superuser to alter superuser roles or change superuser attribute")
 	case r.Replication || options["isreplication"] != nil:
@@ -152,7 +161,11 @@ func (p Planner) renameRole(from, to string) {
 	}
 	p.checkReserved(from, reservedNames)
 	p.checkRoleName(to)
-	p.manage(r, "must be superuser to rename superusers", "permission denied to rename role")
+	if p.hasRoleRules() {
+		p.manageRole(r, "rename")
+	} else {
+		p.manage(r, "must be superuser to rename superusers", "permission denied to rename role")
+	}
 	if r.Name = to; password.IsMD5(r.Password) {
 		r.Password = ""
 		p.names.Notice(pgerr.SuccessfulCompletion, "MD5 password cleared because of role rename")
@@ -161,6 +174,9 @@ func (p Planner) renameRole(from, to string) {
 
 // DropRole plans DROP ROLE. What it has in other databases is for the session to find out.
 func (p Planner) DropRole(s *ast.DropRoleStmt) *ddl.Change {
+	if me := p.names.Role(); p.hasRoleRules() && !me.Superuser && !me.CreateRole {
+		p.denyRole("drop", "Only roles with the CREATEROLE attribute and the ADMIN option on the target roles may drop roles.")
+	}
 	p.manage(&catalog.Role{}, "", "permission denied to drop role")
 	for _, spec := range s.Roles {
 		if spec.Kind != ast.RoleNamed {
@@ -177,11 +193,19 @@ func (p Planner) DropRole(s *ast.DropRoleStmt) *ddl.Change {
 		shared.Settings = slices.DeleteFunc(shared.Settings, func(c catalog.Settings) bool { return c.Role == r.OID })
 		p.comment(catalog.PgAuthIDOID, r.OID, "")
 	}
+	if p.hasRoleRules() {
+		p.checkGrantorsStay()
+	}
 	return p.ddl.Finish()
 }
 
 func (p Planner) checkUnused(r *catalog.Role) {
-	switch p.manage(r, "must be superuser to drop superusers", ""); {
+	if !p.hasRoleRules() {
+		p.manage(r, "must be superuser to drop superusers", "")
+	} else if r.OID != p.names.Role().OID {
+		p.manageRole(r, "drop")
+	}
+	switch {
 	case r.OID == p.names.Role().OID:
 		p.failf(-1, pgerr.ObjectInUse, "current user cannot be dropped")
 	case r.OID == p.names.Options.SessionRole:
@@ -210,10 +234,14 @@ func (p Planner) GrantRole(s *ast.GrantRoleStmt) *ddl.Change {
 			p.failf(-1, invalidGrant, "column names cannot be included in GRANT/REVOKE ROLE")
 		}
 		for _, member := range s.Grantees {
-			if group := p.names.RoleOf(ast.RoleSpec{Name: granted.Name}); s.Grant {
+			switch group := p.names.RoleOf(ast.RoleSpec{Name: granted.Name}); {
+			case p.hasRoleRules():
+				p.changeGrant(s, group, p.names.RoleOf(member))
+			case s.Grant:
 				p.checkMembershipOptions(s, p.names.RoleOf(member))
 				p.addMember(group, p.names.RoleOf(member), grantor, s.AdminOpt)
-			} else {
+			default:
+				p.checkMembershipOptions(s, p.names.RoleOf(member))
 				p.dropMember(group, p.names.RoleOf(member), s.AdminOpt)
 			}
 		}
@@ -223,12 +251,16 @@ func (p Planner) GrantRole(s *ast.GrantRoleStmt) *ddl.Change {
 
 // checkMembershipOptions takes the options of PostgreSQL 16 where they say what holds without them.
 func (p Planner) checkMembershipOptions(s *ast.GrantRoleStmt, member *catalog.Role) {
+	refuse := func(what, instead string) {
+		p.fail(-1, lookup.ErrLevel(p.names.Catalog.DatabaseByOID(catalog.DatabaseOID), level.RoleRules, what, instead))
+	}
 	switch {
+	case s.NoAdmin:
+		refuse("WITH ADMIN FALSE is", "Leave the option out, or use REVOKE ADMIN OPTION FOR.")
 	case s.Set == ast.Off:
-		p.fail(-1, pgerr.Unsupported("a membership with SET FALSE is not supported").WithHint("Leave the option out if the member may use SET ROLE."))
-	case s.Inherit != ast.Unset && (s.Inherit == ast.On) != member.Inherit:
-		p.fail(-1, pgerr.Unsupported("a membership whose INHERIT is not that of role \"%s\" is not supported", member.Name).
-			WithHint("ALTER ROLE sets INHERIT or NOINHERIT for all memberships of a role."))
+		refuse("a membership with SET FALSE is", "Leave the option out if the member may use SET ROLE.")
+	case s.Inherit != ast.Unset && (!s.Grant || (s.Inherit == ast.On) != member.Inherit):
+		refuse(fmt.Sprintf("a membership whose INHERIT is not that of role \"%s\" is", member.Name), "ALTER ROLE sets INHERIT or NOINHERIT for all memberships of a role.")
 	}
 }
 
@@ -239,6 +271,10 @@ func (p Planner) administer(group *catalog.Role) {
 }
 
 func (p Planner) addMember(group, member *catalog.Role, grantor uint32, admin bool) {
+	if p.hasRoleRules() {
+		p.changeGrant(&ast.GrantRoleStmt{Grant: true, AdminOpt: admin}, group, member)
+		return
+	}
 	shared := p.ddl.Edit.Shared()
 	p.administer(group)
 	switch m := shared.Membership(group.OID, member.OID); {
@@ -260,6 +296,10 @@ func (p Planner) addMember(group, member *catalog.Role, grantor uint32, admin bo
 }
 
 func (p Planner) dropMember(group, member *catalog.Role, onlyAdmin bool) {
+	if p.hasRoleRules() {
+		p.changeGrant(&ast.GrantRoleStmt{AdminOpt: onlyAdmin}, group, member)
+		return
+	}
 	shared := p.ddl.Edit.Shared()
 	p.administer(group)
 	switch m := shared.Membership(group.OID, member.OID); {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/settings"
@@ -20,7 +21,9 @@ func (p Planner) AlterRoleSet(s *ast.AlterRoleSetStmt) *ddl.Change {
 	var role, database uint32
 	if s.Role != nil {
 		p.checkReserved(s.Role.Name, "Cannot alter reserved roles.")
-		if role = p.names.RoleOf(*s.Role).OID; role != p.names.Role().OID {
+		if role = p.names.RoleOf(*s.Role).OID; role != p.names.Role().OID && p.hasRoleRules() {
+			p.manageRole(p.names.RoleOf(*s.Role), "alter")
+		} else if role != p.names.Role().OID {
 			p.manage(p.names.RoleOf(*s.Role), "must be superuser to alter superusers", "permission denied")
 		}
 	}
@@ -43,6 +46,9 @@ func (p Planner) AlterRoleSet(s *ast.AlterRoleSetStmt) *ddl.Change {
 
 // AlterDatabaseSet plans ALTER DATABASE … SET.
 func (p Planner) AlterDatabaseSet(s *ast.AlterDatabaseSetStmt) *ddl.Change {
+	if strings.EqualFold(s.Set.Name, level.Setting) {
+		return p.raiseLevel(p.database(s.Name), s.Set)
+	}
 	return p.AlterRoleSet(&ast.AlterRoleSetStmt{Database: s.Name, Set: s.Set})
 }
 

@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/extension"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/deparse"
@@ -183,6 +184,8 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 	access := c.names.Access(rel)
 	if rel.System && rel.Name == "pg_shdepend" {
 		rel = sharedDependencies(rel)
+	} else if rel.System && rel.Name == "pg_auth_members" && c.names.Catalog.Level.Has(level.Catalogs) {
+		rel = c.memberships(rel)
 	}
 	var r *tree.Entry
 	switch rel.Kind {

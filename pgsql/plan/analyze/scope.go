@@ -128,10 +128,14 @@ func (it *Item) column(i, pos int) tree.Expr {
 }
 
 func (it *Item) expr(i, pos int) tree.Expr {
-	if it.Entry != nil {
-		return tree.NewVar(it.Entry, i, pos)
+	if it.Entry == nil {
+		return it.cols[i].x
 	}
-	return it.cols[i].x
+	x := tree.NewVar(it.Entry, i, pos)
+	if c := &it.Entry.Columns[i]; c.Shown != "" {
+		return &tree.Template{Base: tree.Typed(c.OID, c.Typmod, pos), SQL: c.Shown, Args: []tree.Expr{x}}
+	}
+	return x
 }
 
 // Find returns the index of the column, -1 where there is none and -2 where
@@ -166,6 +170,9 @@ func (a *Analyzer) RelationEntry(s *Scope, rel *catalog.Relation) *tree.Entry {
 			r.Columns = append(r.Columns, tree.Column{
 				Name: c.Name, OID: c.Type, Typmod: c.Typmod, Physical: c.Physical, Relation: rel.OID, Num: c.Num, Domain: c.Domain,
 			})
+			if !a.prints {
+				r.Columns[len(r.Columns)-1].Shown = c.Shown
+			}
 		}
 	}
 	a.noteCollations(rel)
@@ -223,6 +230,9 @@ func (a *Analyzer) bareColumn(s *Scope, ref *ast.ColumnRef) tree.Expr {
 	}
 	if it := s.returnedRow(name); it != nil {
 		return a.wholeRow(s, it, ref.Pos())
+	}
+	if name == "system_user" { // the key word of PostgreSQL 16 gives way to a column
+		return a.callNamed(name, nil, ref.Pos())
 	}
 	a.missingColumn(s, "", name, ref.Pos())
 	return nil

@@ -123,7 +123,7 @@ func (t *alteration) requireValues(c *catalog.Column, rows string) {
 // dropNotNull is DROP NOT NULL.
 func (t *alteration) dropNotNull(cmd *ast.AlterTableCmd) {
 	c := t.column(t.r, cmd.Name)
-	if pk := t.r.PrimaryKey(); pk != nil && slices.Contains(pk.Columns, c.Num) {
+	if pk := t.r.DeclaredPrimaryKey(); pk != nil && slices.Contains(pk.Columns, c.Num) {
 		t.failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" is in a primary key", c.Name)
 	}
 	if c.Identity != 0 {
@@ -213,6 +213,10 @@ func (t *alteration) identity(cmd *ast.AlterTableCmd) {
 			}
 			t.failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" is not a stored generated column", c.Name, t.r.Name)
 		}
+		if c.Generated == catalog.Virtual {
+			t.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "ALTER TABLE / DROP EXPRESSION is not supported for virtual generated columns").
+				WithDetail("Column \"%s\" of relation \"%s\" is a virtual generated column.", c.Name, t.r.Name))
+		}
 		c.Generated = 0
 		t.Edit.SetDefault(c, "")
 	}
@@ -281,6 +285,11 @@ func (t *alteration) dropColumn(cmd *ast.AlterTableCmd) {
 		t.Edit.DropRelation(c.OwnedSequence)
 	}
 	t.addedDomain(c, 0) // SQLite keeps a column that a constraint names
+	if k := t.r.NotNullOf(c); k != nil {
+		if t.Edit.DropNotNull(t.r, k); !k.Validated { // its check names the column
+			t.define()
+		}
+	}
 	t.dropStatisticsOf(c)
 	t.Edit.DropColumn(t.r, c.Num)
 	if c.Physical == t.old.RowID && len(t.r.StoredTables()) == 1 { // the triggers of inverted indexes name the rowid
@@ -472,7 +481,7 @@ func (t *alteration) retypeConditions() {
 
 // inTexts tells whether a check, an index expression, a predicate or the triggers of an inverted index use the column.
 func (t *alteration) inTexts(num int16) bool {
-	for _, k := range t.r.Constraints {
+	for _, k := range t.r.Enforced() {
 		if k.Kind == catalog.Check && slices.Contains(k.Columns, num) {
 			return true
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgwire/pgerr"
@@ -99,6 +100,8 @@ func pass(c *ast.AlterTableCmd) int {
 		return 2
 	case ast.ATAddConstraint:
 		switch c.Constraint.Kind {
+		case ast.ConstraintNotNull:
+			return 3
 		case ast.ConstraintPrimary, ast.ConstraintUnique:
 			return 4
 		case ast.ConstraintForeign:
@@ -255,7 +258,7 @@ func (t *alteration) addConstraint(def *ast.Constraint) {
 	case ast.ConstraintCheck:
 		t.enforce(t.addCheck(t.r, def, ""))
 	case ast.ConstraintPrimary, ast.ConstraintUnique:
-		if def.Kind == ast.ConstraintPrimary && t.r.PrimaryKey() != nil {
+		if def.Kind == ast.ConstraintPrimary && t.r.DeclaredPrimaryKey() != nil {
 			t.failf(-1, pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", t.r.Name)
 		}
 		t.addedKey(t.addKey(t.r, def, ""), def)
@@ -278,10 +281,21 @@ func (t *alteration) named(name string) *catalog.Constraint {
 // alterConstraint is ALTER CONSTRAINT.
 func (t *alteration) alterConstraint(def *ast.Constraint) {
 	k := t.named(def.Name)
-	if k.Kind != catalog.ForeignKey {
+	switch {
+	case def.AltersInherit:
+		t.names.NeedLevel(level.NotNullRows, -1, "ALTER CONSTRAINT with INHERIT or NO INHERIT is", "Drop the constraint and add it again.")
+		t.failf(-1, pgerr.WrongObjectType, "constraint \"%s\" of relation \"%s\" is not a not-null constraint", k.Name, t.r.Name)
+	case k.Kind != catalog.ForeignKey && def.AltersTiming:
 		t.failf(-1, pgerr.WrongObjectType, "constraint \"%s\" of relation \"%s\" is not a foreign key constraint", k.Name, t.r.Name)
+	case k.Kind != catalog.ForeignKey:
+		t.failf(-1, pgerr.WrongObjectType, "cannot alter enforceability of constraint \"%s\" of relation \"%s\"", k.Name, t.r.Name)
+	case def.AltersTiming:
+		k.Deferrable, k.Deferred = def.Deferrable || def.InitiallyDeferred, def.InitiallyDeferred
 	}
-	k.Deferrable, k.Deferred = def.Deferrable || def.InitiallyDeferred, def.InitiallyDeferred
+	if off := t.notEnforced(def); def.Enforced != ast.Unset && off != k.NotEnforced {
+		k.NotEnforced, k.Validated = off, !off
+		t.enforce(k)
+	}
 	t.Edit.Relation(k.RefRelation) // its plans know when the key is checked
 	t.define()
 }
@@ -291,6 +305,8 @@ func (t *alteration) validate(name string) {
 	k := t.named(name)
 	if k.Kind != catalog.Check && k.Kind != catalog.ForeignKey {
 		t.failf(-1, pgerr.WrongObjectType, "constraint \"%s\" of relation \"%s\" is not a foreign key or check constraint", name, t.r.Name)
+	} else if k.NotEnforced {
+		t.failf(-1, pgerr.ObjectNotInPrerequisiteState, "cannot validate NOT ENFORCED constraint")
 	}
 	if !k.Validated {
 		k.Validated, t.validates = true, true
@@ -360,7 +376,7 @@ func (t *alteration) raise(columns []int16, e *pgerr.Error, detail, query string
 }
 
 func (t *alteration) addedKey(k *catalog.Constraint, def *ast.Constraint) {
-	if k.Kind == catalog.PrimaryKey {
+	if t.r.DeclaredKind(k) == catalog.PrimaryKey {
 		for _, num := range k.Columns {
 			c := t.r.ColumnByNum(num)
 			if old := t.old.ColumnByNum(num); old == nil || !old.NotNull {
@@ -377,7 +393,9 @@ func (t *alteration) addedKey(k *catalog.Constraint, def *ast.Constraint) {
 
 // build implements Table.
 func (t *alteration) build(i *catalog.Index) {
-	t.r.SettleRowID()
+	if t.r.SettleRowID(); i.Temporal != 0 {
+		t.requirePeriods(t.r.ConstraintByOID(i.Constraint))
+	}
 	if i.Primary && t.r.RowID != t.old.RowID && i.Physical == "" {
 		t.again = true
 		t.raiseDuplicates(i)
@@ -410,8 +428,12 @@ func (t *alteration) raiseDangling(k *catalog.Constraint) {
 	e := t.violation(pgerr.ForeignKeyViolation, "insert or update on table \"%s\" violates foreign key constraint \"%s\"", t.r.Name, k.Name)
 	e.Constraint = k.Name
 	parents := append([]*catalog.Relation{ref}, catalog.Attached(t.Edit.Family(ref)[1:])...)
+	present := emit.HasKey(parents, k.RefColumns, values, t.names.Catalog.KeyMatchOf(k, ref))
+	if k.Period {
+		present = emit.Covered(catalog.ForeignKeyRef{Relation: t.r, Constraint: k}, parents)
+	}
 	t.raise(asked, e, keyDetail(columns, "is not present in table \""+ref.Name+"\"."), "SELECT * FROM "+t.old.Physical+" AS t WHERE "+
-		strings.Join(values, " IS NOT NULL AND ")+" IS NOT NULL AND NOT "+emit.HasKey(parents, k.RefColumns, values, t.names.Catalog.KeyMatchOf(k, ref)))
+		strings.Join(values, " IS NOT NULL AND ")+" IS NOT NULL AND NOT "+present)
 	if mixed := mixesNulls(t.r, k); mixed != "" {
 		t.raise(k.Columns, e.WithDetail(MixedNulls), "", "SELECT 1 FROM "+t.r.Physical+" WHERE "+mixed)
 	}
@@ -447,7 +469,9 @@ func (t *alteration) removeConstraint(k *catalog.Constraint, behavior ast.DropBe
 	t.checkDetached(index)
 	t.native = append(t.native, t.dropIndexOps(index)...)
 	t.Edit.DropConstraint(t.r, k.OID)
-	t.r.SettleRowID()
+	if t.r.SettleRowID(); k.Period { // for the check of its ranges
+		t.define()
+	}
 	t.again = t.again || t.r.RowID != t.old.RowID
 }
 

@@ -38,6 +38,7 @@ func (d *Planner) Finish() *Change {
 		t.finish()
 	}
 	d.checkRekeyed()
+	d.checkVirtualColumns()
 	if d.reshapes {
 		d.keepViews()
 	}
@@ -151,6 +152,7 @@ func (d *Planner) copyIndex(r, from *catalog.Relation, i *catalog.Index) *catalo
 	n := *i
 	n.Columns, n.Include, n.Parent, n.Invalid, n.Clustered = slices.Clone(i.Columns), r.Renumber(from, i.Include), 0, false, false
 	n.Tablespace, n.HasSubclass = d.chooseTablespace(r, "", i.Tablespace), false
+	n.Excludes = slices.Clone(i.Excludes)
 	for j, key := range n.Columns {
 		n.Columns[j].Num = r.Renumber(from, []int16{key.Num})[0]
 	}

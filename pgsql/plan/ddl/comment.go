@@ -54,11 +54,11 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 	case ast.ObjectDomainConstraint:
 		n := len(s.Names) - 1
 		t := d.declaredType(s.Names[:n])
-		at := slices.IndexFunc(t.Checks, func(k *catalog.Constraint) bool { return k.Name == s.Names[n] })
+		at := slices.IndexFunc(t.Constraints(), func(k *catalog.Constraint) bool { return k.Name == s.Names[n] })
 		if at < 0 {
 			d.failf(-1, pgerr.UndefinedObject, "constraint \"%s\" for domain %s does not exist", s.Names[n], d.typeText(t.OID))
 		}
-		d.SetComment(catalog.PgConstraintOID, t.Checks[at].OID, 0, text)
+		d.SetComment(catalog.PgConstraintOID, t.Constraints()[at].OID, 0, text)
 	case ast.ObjectType_, ast.ObjectDomain:
 		oid := d.findType(s.Type.Names)
 		if oid == 0 {

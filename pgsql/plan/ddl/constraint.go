@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/typeconv"
@@ -17,11 +18,11 @@ import (
 func (t *newTable) addConstraint(def *ast.Constraint, column string) {
 	switch def.Kind {
 	case ast.ConstraintCheck:
-		t.addCheck(t.r, def, column).Validated = true // NOT VALID is about rows that are there
+		t.addCheck(t.r, def, column).Validated = def.Enforced != ast.Off // NOT VALID is about rows that are there
 	case ast.ConstraintPrimary, ast.ConstraintUnique:
 		t.addKey(t.r, def, column)
 	case ast.ConstraintForeign:
-		t.addForeignKey(t.r, def, column).Validated = true
+		t.addForeignKey(t.r, def, column).Validated = def.Enforced != ast.Off
 	case ast.ConstraintExclusion:
 		t.addExclusion(t.r, def)
 	}
@@ -34,6 +35,14 @@ func (d *Planner) explicitName(r *catalog.Relation, name string) {
 	}
 }
 
+// notEnforced tells whether a constraint is declared so.
+func (d *Planner) notEnforced(def *ast.Constraint) bool {
+	if def.Enforced == ast.Off {
+		d.names.NeedLevel(level.Definitions, def.Pos(), "NOT ENFORCED is", "Add the constraint as NOT VALID to check only new rows.")
+	}
+	return def.Enforced == ast.Off
+}
+
 // addCheck adds a check constraint to the catalog.
 func (d *Planner) addCheck(r *catalog.Relation, def *ast.Constraint, _ string) *catalog.Constraint {
 	x := d.analyzer.CoerceBool(d.analyzer.ExprIn(d.analyzer.RelationScope(r), def.Expr, analyze.InCheck), "CHECK")
@@ -44,7 +53,7 @@ func (d *Planner) addCheck(r *catalog.Relation, def *ast.Constraint, _ string) *
 	}
 	return d.declareCheck(r, &catalog.Constraint{
 		Name: name, Kind: catalog.Check, Columns: columns, Expr: d.deparse(x),
-		Validated: !def.NotValid, NoInherit: def.NoInherit,
+		Validated: !def.NotValid && def.Enforced != ast.Off, NotEnforced: d.notEnforced(def), NoInherit: def.NoInherit,
 	})
 }
 
@@ -54,12 +63,14 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 	word := "unique"
 	if primary {
 		word = "primary key"
-		if r.PrimaryKey() != nil {
+		if r.DeclaredPrimaryKey() != nil {
 			d.failf(def.Pos(), pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", r.Name)
 		}
 	}
 	if d.checkLocal(r, def, word); def.IndexName != "" {
 		return d.adoptIndex(r, def, primary)
+	} else if def.Period {
+		return d.addTemporalKey(r, def, word)
 	}
 	names := def.Columns
 	if column != "" {
@@ -71,7 +82,7 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 	for _, num := range columns {
 		c := r.ColumnByNum(num)
 		if primary {
-			c.NotNull = true
+			d.keyNotNull(r, c)
 		}
 		d.checkIndexable(c.Type, "btree")
 		d.checkKeyCollation(index, catalog.IndexColumn{Type: c.Type, Collation: c.Collation})
@@ -185,7 +196,7 @@ func (d *Planner) adoptIndex(r *catalog.Relation, def *ast.Constraint, primary b
 				WithDetail("Cannot create a primary key or unique constraint using such an index."))
 		}
 		if primary {
-			r.ColumnByNum(key.Num).NotNull = true
+			d.keyNotNull(r, r.ColumnByNum(key.Num))
 		}
 	}
 	if index.Primary = primary; def.Name != "" && def.Name != index.Name {
@@ -216,10 +227,13 @@ func (d *Planner) addForeignKey(r *catalog.Relation, def *ast.Constraint, column
 	k := &catalog.Constraint{
 		Kind: catalog.ForeignKey, Name: def.Name, RefRelation: ref.OID,
 		OnDelete: fkAction(def.OnDelete), OnUpdate: fkAction(def.OnUpdate), Match: 's',
-		Deferrable: def.Deferrable || def.InitiallyDeferred, Deferred: def.InitiallyDeferred, Validated: !def.NotValid,
+		Deferrable: def.Deferrable || def.InitiallyDeferred, Deferred: def.InitiallyDeferred,
+		Validated: !def.NotValid && def.Enforced != ast.Off, NotEnforced: d.notEnforced(def), Period: def.Period,
 	}
 	k.Columns = d.foreignColumns(r, names)
-	d.referencedKey(ref, def, k)
+	if !d.referencedTemporalKey(ref, def, k) {
+		d.referencedKey(ref, def, k)
+	}
 	if len(k.Columns) != len(k.RefColumns) {
 		d.failf(-1, pgerr.InvalidForeignKey, "number of referencing and referenced columns for foreign key disagree")
 	}
@@ -332,6 +346,9 @@ func fkAction(a ast.FKAction) byte {
 // checkForeignForm refuses what SQLite's foreign keys cannot do, and types that
 // do not compare.
 func (d *Planner) checkForeignForm(r, ref *catalog.Relation, def *ast.Constraint, k *catalog.Constraint) {
+	if k.Period {
+		d.checkPeriodForm(r, ref, k)
+	}
 	switch def.Match {
 	case ast.MatchPartial:
 		d.failf(-1, pgerr.FeatureNotSupported, "MATCH PARTIAL not yet implemented")

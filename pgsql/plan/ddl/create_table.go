@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/tree"
@@ -72,6 +73,9 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
 func (d *Planner) checkCreateForm(s *ast.CreateStmt) {
 	if s.PartitionBy != nil && s.AccessMethod != "" {
 		d.failf(-1, pgerr.FeatureNotSupported, "specifying a table access method is not supported on a partitioned table")
+	}
+	if s.PartitionBy != nil && s.Rel.Persistence == ast.Unlogged && d.names.Catalog.Level.Has(level.Definitions) {
+		d.failf(-1, pgerr.FeatureNotSupported, "partitioned tables cannot be unlogged")
 	}
 }
 
@@ -196,7 +200,8 @@ func (t *newTable) addSerial(c *catalog.Column) {
 	sequence := t.newSequence(t.schema, name, c.Type, nil)
 	sequence.Persistence, sequence.Owner = t.r.Persistence, t.r.Owner
 	sequence.Sequence.OwnedBy, sequence.Sequence.OwnedColumn = t.r.OID, c.Num
-	c.OwnedSequence, c.NotNull = sequence.OID, true
+	c.OwnedSequence = sequence.OID
+	t.declareNotNull(t.r, c, &ast.Constraint{At: ast.NoPos})
 	t.Edit.SetDefault(c, catalog.NextvalDefault(sequence.OID))
 }
 
@@ -212,7 +217,8 @@ func (t *newTable) columnConstraint(c *catalog.Column, k *ast.Constraint, state 
 		if state.null {
 			t.conflictingNull(c, k)
 		}
-		state.notNull, c.NotNull = true, true
+		state.notNull = true
+		t.declareNotNull(t.r, c, k)
 	case ast.ConstraintDefault:
 		if state.hasDefault {
 			t.failf(k.Pos(), pgerr.SyntaxError, "multiple default values specified for column \"%s\" of table \"%s\"", c.Name, t.r.Name)
@@ -236,7 +242,7 @@ func (t *newTable) columnConstraint(c *catalog.Column, k *ast.Constraint, state 
 		}
 		t.checkOnce(c, k, state)
 		state.generated = true
-		c.Generated = 's'
+		t.declareGenerated(c, k)
 		t.later = append(t.later, pending{k, c.Name})
 	default:
 		t.later = append(t.later, pending{k, c.Name})
@@ -287,7 +293,9 @@ func (t *newTable) addIdentity(c *catalog.Column, k *ast.Constraint) {
 	sequence.Persistence, sequence.Owner = t.r.Persistence, t.r.Owner
 	s := sequence.Sequence
 	s.OwnedBy, s.OwnedColumn, s.Identity = t.r.OID, c.Num, true
-	c.OwnedSequence, c.NotNull, c.Identity = sequence.OID, true, 'd'
+	if c.OwnedSequence, c.Identity = sequence.OID, 'd'; !c.NotNull {
+		t.declareNotNull(t.r, c, &ast.Constraint{At: ast.NoPos})
+	}
 	if k.Always {
 		c.Identity = 'a'
 	}
@@ -360,7 +368,7 @@ func (t *newTable) addConstraints() {
 		case ast.ConstraintGenerated:
 			t.generate(t.r.Column(p.column), p.def)
 		case ast.ConstraintNotNull:
-			t.setNotNull(p.def.Columns[0])
+			t.declareNotNull(t.r, t.notNullColumn(t.r, p.def), p.def)
 		}
 	}
 	t.mergeKeys()
@@ -381,15 +389,6 @@ func (t *newTable) addOfKinds(kinds ...ast.ConstraintKind) {
 	}
 }
 
-// setNotNull is NOT NULL as a constraint of the table.
-func (t *newTable) setNotNull(column string) {
-	c := t.r.Column(column)
-	if c == nil {
-		t.failf(-1, pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", column, t.r.Name)
-	}
-	c.NotNull = true
-}
-
 // generate sets the expression of a generated column.
 func (d *Planner) generateText(r *catalog.Relation, c *catalog.Column, k *ast.Constraint) string {
 	x := d.analyzeDefault(d.analyzer.RelationScope(r), c, k.Expr, analyze.InGenerated)
@@ -408,7 +407,9 @@ func (d *Planner) generateText(r *catalog.Relation, c *catalog.Column, k *ast.Co
 		}
 		return true
 	})
-	d.checkImmutable(x, "generation expression is not immutable", pgerr.InvalidObjectDefinition)
+	if d.checkImmutable(x, "generation expression is not immutable", pgerr.InvalidObjectDefinition); c.Generated == catalog.Virtual {
+		d.checkVirtualExpr(x)
+	}
 	return d.storedExpr(x, c, "generated")
 }
 
@@ -434,6 +435,11 @@ func (t *newTable) like(l *ast.TableLike) {
 		n := t.Edit.NewColumn(t.r, c.Name, c.Type, c.Typmod)
 		n.NotNull, n.Collation, n.Domain = c.NotNull, c.Collation, c.Domain
 		n = t.declareColumn(t.r)
+		if k := from.NotNullOf(c); k != nil {
+			if own := t.declareNotNull(t.r, n, &ast.Constraint{At: ast.NoPos, Name: k.Name, NoInherit: k.NoInherit}); has(ast.LikeComments) {
+				t.copyComment(catalog.PgConstraintOID, k.OID, own.OID)
+			}
+		}
 		var tuning catalog.Tuning
 		if has(ast.LikeStorage) {
 			tuning.Storage = from.StorageOf(c).Storage
@@ -462,7 +468,8 @@ func (t *newTable) like(l *ast.TableLike) {
 	if has(ast.LikeConstraints) {
 		for _, k := range from.Constraints {
 			if k.Kind == catalog.Check {
-				own := &catalog.Constraint{Name: k.Name, Kind: k.Kind, Columns: t.r.Renumber(from, k.Columns), Expr: k.Expr, Validated: true, NoInherit: k.NoInherit}
+				own := &catalog.Constraint{Name: k.Name, Kind: k.Kind, Columns: t.r.Renumber(from, k.Columns), Expr: k.Expr, NoInherit: k.NoInherit}
+				own.Validated, own.NotEnforced = !k.NotEnforced, k.NotEnforced
 				if t.Edit.NewConstraint(t.r, own); has(ast.LikeComments) {
 					t.copyComment(catalog.PgConstraintOID, k.OID, own.OID)
 				}
@@ -480,7 +487,7 @@ func (t *newTable) like(l *ast.TableLike) {
 // copyIndexes makes the indexes that LIKE has asked for.
 func (t *newTable) copyIndexes() {
 	for _, from := range t.indexedLike {
-		if from.PrimaryKey() != nil && t.r.PrimaryKey() != nil {
+		if from.DeclaredPrimaryKey() != nil && t.r.DeclaredPrimaryKey() != nil {
 			t.failf(-1, pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", t.r.Name)
 		}
 		for _, i := range from.Indexes {
@@ -503,7 +510,7 @@ func (t *newTable) create() {
 func (t *newTable) mergeKeys() {
 	same := func(a, b pending) bool {
 		columns := func(p pending) string { return cmp.Or(p.column, strings.Join(p.def.Columns, "\x00")) }
-		return columns(a) == columns(b) && slices.Equal(a.def.Including, b.def.Including) && a.def.NullsNotDistinct == b.def.NullsNotDistinct &&
+		return columns(a) == columns(b) && a.def.Period == b.def.Period && slices.Equal(a.def.Including, b.def.Including) && a.def.NullsNotDistinct == b.def.NullsNotDistinct &&
 			a.def.Deferrable == b.def.Deferrable && a.def.InitiallyDeferred == b.def.InitiallyDeferred
 	}
 	var kept []pending

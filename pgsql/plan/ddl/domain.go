@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -40,7 +41,9 @@ func (d *Planner) CreateDomain(s *ast.CreateDomainStmt) *Change {
 			if null && notNull {
 				d.failf(-1, pgerr.SyntaxError, "conflicting NULL/NOT NULL constraints")
 			}
-			t.NotNull = notNull
+			if notNull {
+				d.declareDomainNotNull(t, k)
+			}
 		case ast.ConstraintDefault:
 			if hasDefault {
 				d.failf(-1, pgerr.SyntaxError, "multiple default expressions")
@@ -94,15 +97,18 @@ func (d *Planner) setDomainDefault(t *catalog.Type, e ast.Expr) {
 // addDomainCheck adds a constraint to the catalog.
 func (d *Planner) addDomainCheck(t *catalog.Type, def *ast.Constraint) *catalog.Constraint {
 	taken := func(name string) bool {
-		return slices.ContainsFunc(t.Checks, func(k *catalog.Constraint) bool { return k.Name == name })
+		return slices.ContainsFunc(t.Constraints(), func(k *catalog.Constraint) bool { return k.Name == name })
+	}
+	if def.Enforced != ast.Unset {
+		d.failf(def.Pos(), pgerr.InvalidObjectDefinition, "specifying constraint enforceability not supported for domains")
 	}
 	name := def.Name
 	if name != "" && taken(name) {
 		d.failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for domain \"%s\" already exists", name, t.Name)
 	}
 	for n := 0; name == "" || def.Name == "" && taken(name); n++ {
-		if name = objectName(t.Name, "", "check"); n > 0 {
-			name = objectName(t.Name, "", "check"+strconv.Itoa(n))
+		if name = catalog.DerivedName(t.Name, "", "check"); n > 0 {
+			name = catalog.DerivedName(t.Name, "", "check"+strconv.Itoa(n))
 		}
 	}
 	of := d.Edit.Domain(t.OID)
@@ -123,15 +129,16 @@ func (d *Planner) AlterDomain(s *ast.AlterDomainStmt) *Change {
 	}
 	t := d.Edit.Type(found.OID)
 	at := slices.IndexFunc(t.Checks, func(k *catalog.Constraint) bool { return k.Name == s.Name })
-	switch s.Kind {
+	switch kind := domainAction(t, s); kind {
 	case ast.DomainSetDefault:
 		d.setDomainDefault(t, s.Expr)
 		return d.Finish()
 	case ast.DomainSetNotNull, ast.DomainDropNotNull:
-		if t.NotNull == (s.Kind == ast.DomainSetNotNull) {
+		if t.NotNull == (kind == ast.DomainSetNotNull) {
 			return d.Nothing()
 		}
 		if t.NotNull = !t.NotNull; t.NotNull {
+			d.declareDomainNotNull(t, cmp.Or(s.Constraint, &ast.Constraint{}))
 			d.checkUsers(t, pgerr.NotNullViolation, "column \"%s\" of table \"%s\" contains null values", "(VALUE IS NOT NULL)", false)
 		}
 	case ast.DomainAddConstraint:
@@ -220,8 +227,13 @@ func (d *Planner) validateDomain(t *catalog.Type, k *catalog.Constraint, inForce
 func (d *Planner) renameDomainCheck(s *ast.RenameStmt) *Change {
 	t := d.Edit.Type(d.declaredType(s.Names).OID)
 	t.Checks = slices.Clone(t.Checks)
-	if slices.ContainsFunc(t.Checks, func(k *catalog.Constraint) bool { return k.Name == s.NewName }) {
+	if slices.ContainsFunc(t.Constraints(), func(k *catalog.Constraint) bool { return k.Name == s.NewName }) {
 		d.failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for domain %s already exists", s.NewName, d.typeText(t.OID))
+	}
+	if t.NotNullBy != nil && t.NotNullBy.Name == s.Sub {
+		t.NotNullBy = new(*t.NotNullBy)
+		t.NotNullBy.Name = s.NewName
+		return d.Finish()
 	}
 	for i, k := range t.Checks {
 		if k.Name == s.Sub {

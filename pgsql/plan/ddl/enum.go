@@ -25,8 +25,8 @@ func (d *Planner) CreateEnum(s *ast.CreateEnumStmt) *Change {
 }
 
 func (d *Planner) checkLabel(label string) {
-	if len(label) > identifierMax {
-		d.fail(-1, pgerr.New(pgerr.InvalidName, "invalid enum label \"%s\"", label).WithDetail("Labels must be %d bytes or less.", identifierMax))
+	if len(label) > catalog.IdentifierMax {
+		d.fail(-1, pgerr.New(pgerr.InvalidName, "invalid enum label \"%s\"", label).WithDetail("Labels must be %d bytes or less.", catalog.IdentifierMax))
 	}
 }
 

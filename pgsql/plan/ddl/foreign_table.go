@@ -37,7 +37,7 @@ func (d *Planner) checkLocal(r *catalog.Relation, def *ast.Constraint, kind stri
 
 // checkForeignPartition refuses a foreign table as a partition of one with keys, which it could not keep.
 func (d *Planner) checkForeignPartition(r, parent *catalog.Relation) {
-	unique := slices.ContainsFunc(parent.Indexes, func(i *catalog.Index) bool { return i.Unique })
+	unique := slices.ContainsFunc(parent.Indexes, func(i *catalog.Index) bool { return i.Unique || i.Excludes != nil })
 	switch {
 	case r.Foreign == nil:
 	case unique && d.names.Catalog.RelationByOID(r.OID) == nil:

@@ -357,7 +357,7 @@ func (d *Planner) functionConfig(f *catalog.Function, s *ast.VariableSetStmt) {
 			}
 		}
 	} else if !unset {
-		state, err := settings.New().With(s.Name, value)
+		state, err := settings.New().AtLevel(d.names.Catalog.Level).With(s.Name, value)
 		if d.names.Check(-1, err); state.Env.OwnTextConfig != "" {
 			if _, err := d.names.Catalog.DefaultTextConfig(value, d.names.Options.SearchPath); !d.names.Options.SkipBodies { // a dump has it later
 				d.names.Check(-1, err)

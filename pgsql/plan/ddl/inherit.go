@@ -107,11 +107,12 @@ func (d *Planner) matchParent(child, parent *catalog.Relation) {
 		if own == nil {
 			d.failf(-1, pgerr.DatatypeMismatch, "child table is missing column \"%s\"", c.Name)
 		}
-		switch d.checkSameType(child, own, c); {
-		case c.NotNull && !own.NotNull:
-			d.failf(-1, pgerr.DatatypeMismatch, "column \"%s\" in child table must be marked NOT NULL", c.Name)
+		d.checkSameType(child, own, c)
+		switch d.matchNotNull(child, parent, c); {
 		case c.Generated != 0 && own.Generated == 0:
 			d.failf(-1, pgerr.DatatypeMismatch, "column \"%s\" in child table must be a generated column", c.Name)
+		case c.Generated != 0 && own.Generated != c.Generated:
+			d.fail(-1, errGeneratedKind(c, own))
 		case c.Generated != 0 && !d.sameExpr(child, own.Default, c.Default):
 			d.failf(-1, pgerr.DatatypeMismatch, "column \"%s\" in child table has a conflicting generation expression", c.Name)
 		}

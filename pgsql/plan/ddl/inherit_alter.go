@@ -11,6 +11,9 @@ import (
 // alterFamily applies an action of ALTER TABLE to a table and, unless that is named with ONLY, to its
 // descendants as far as it concerns them.
 func (d *Planner) alterFamily(r *catalog.Relation, c *ast.AlterTableCmd, only bool) {
+	if d.alterNotNull(r, c, only) {
+		return
+	}
 	switch c.Kind {
 	case ast.ATAddInherit:
 		d.inherit(r, c.Rel)
@@ -79,10 +82,12 @@ func (d *Planner) passColumn(r *catalog.Relation, c *catalog.Column, only bool) 
 		case own != nil:
 			d.checkSameType(child, own, c)
 			d.names.Notice(pgerr.SuccessfulCompletion, "merging definition of column \"%s\" for child \"%s\"", c.Name, child.Name)
-			own.Inherited++
+			if own.Inherited++; r.NotNullOf(c) != nil && r.PassesNotNull(c) {
+				d.addNotNull(child, own, &ast.Constraint{}, false, true)
+			}
 		default:
-			d.alter(child.OID).fillColumn(d.copyColumn(child, c))
-			d.passColumn(child, c, false)
+			d.alter(child.OID).fillColumn(d.copyColumn(child, asInherited(r, c)))
+			d.passColumn(child, child.Column(c.Name), false)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 )
@@ -24,7 +25,13 @@ func (d *Planner) declareCheck(r *catalog.Relation, k *catalog.Constraint) *cata
 	if own == nil {
 		return d.Edit.NewConstraint(r, k)
 	}
+	if own.NotLocal && own.NotEnforced && !k.NotEnforced { // a child may enforce what its parent does not
+		own.NotEnforced, own.Validated = false, k.Validated
+	}
 	d.mergeCheck(r, own, k, own.NotLocal && (r.Bound == nil || d.names.Catalog.RelationByOID(r.OID) == nil))
+	if k.NotEnforced && !own.NotEnforced {
+		d.failf(-1, pgerr.InvalidObjectDefinition, "constraint \"%s\" conflicts with NOT ENFORCED constraint on relation \"%s\"", k.Name, r.Name)
+	}
 	own.NotLocal = r.Bound != nil
 	return own
 }
@@ -49,6 +56,8 @@ func (d *Planner) checkMergeable(own, k *catalog.Constraint, on string) {
 		is = "non-inherited"
 	case k.NoInherit:
 		is = "inherited"
+	case own.NotEnforced && !k.NotEnforced:
+		is = "NOT ENFORCED"
 	case k.Validated && !own.Validated:
 		is = "NOT VALID"
 	default:
@@ -65,7 +74,7 @@ func (d *Planner) passConstraint(r *catalog.Relation, k *catalog.Constraint, onl
 	case k.Kind == catalog.ForeignKey:
 		d.passForeignKey(r, k, only)
 	case k.OwnsIndex():
-		for i := 0; k.Kind == catalog.PrimaryKey && i < len(k.Columns); i++ {
+		for i := 0; r.DeclaredKind(k) == catalog.PrimaryKey && i < len(k.Columns); i++ {
 			d.repeatForChildren(r, &ast.AlterTableCmd{Kind: ast.ATSetNotNull, Name: r.ColumnByNum(k.Columns[i]).Name}, only)
 		}
 		d.passIndex(r, r.IndexByOID(k.Index), only)
@@ -98,7 +107,7 @@ func (d *Planner) passForeignKey(r *catalog.Relation, k *catalog.Constraint, onl
 	switch {
 	case r.Key != nil && only:
 		d.failf(-1, pgerr.WrongObjectType, "cannot use ONLY for foreign key on partitioned table \"%s\" referencing relation \"%s\"", r.Name, to.Name)
-	case r.Key != nil && !k.Validated:
+	case r.Key != nil && !k.Validated && !d.names.Catalog.Level.Has(level.Definitions):
 		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot add NOT VALID foreign key on partitioned table \"%s\" referencing relation \"%s\"", r.Name, to.Name).
 			WithDetail("This feature is not yet supported on partitioned tables."))
 	case to.Key != nil:
@@ -118,7 +127,8 @@ func (d *Planner) takeForeignKey(r, parent *catalog.Relation, k *catalog.Constra
 	}
 	columns, set := r.Renumber(parent, k.Columns), r.Renumber(parent, k.SetColumns)
 	for _, own := range r.Constraints {
-		if own.Parent == 0 && own.Validated && own.RefRelation == k.RefRelation && own.Match == k.Match &&
+		if own.Parent == 0 && (own.Validated || !k.Validated) && own.NotEnforced == k.NotEnforced &&
+			own.RefRelation == k.RefRelation && own.Match == k.Match &&
 			slices.Equal(own.Columns, columns) && slices.Equal(own.SetColumns, set) && slices.Equal(own.RefColumns, k.RefColumns) &&
 			own.OnDelete == k.OnDelete && own.OnUpdate == k.OnUpdate && own.Deferrable == k.Deferrable && own.Deferred == k.Deferred {
 			own.Parent, own.Heritage = k.OID, inherited

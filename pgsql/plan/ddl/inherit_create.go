@@ -33,7 +33,7 @@ func (d *Planner) beginChild(r *catalog.Relation, s *ast.CreateStmt) {
 	}
 	for _, oid := range r.Parents {
 		for _, c := range d.Edit.Peek(oid).LiveColumns() {
-			d.takeColumn(r, c)
+			d.takeColumn(r, asInherited(d.Edit.Peek(oid), c))
 			own := r.Column(c.Name)
 			d.takeStorage(r, own, d.Edit.Peek(oid).StorageOf(c), own.Inherited > 1, "inherited column")
 		}
@@ -121,6 +121,9 @@ func declares(def *ast.ColumnDef, kind ast.ConstraintKind) bool {
 func (d *Planner) completeChild(r *catalog.Relation, s *ast.CreateStmt) {
 	if s.PartitionBy != nil {
 		r.Key = d.partitionKey(r, s.PartitionBy)
+		if slices.ContainsFunc(r.NotNulls, func(k *catalog.Constraint) bool { return k.NoInherit }) {
+			d.fail(-1, errNoInheritOnPartitioned())
+		}
 	}
 	if r.Parents == nil && r.OfType == 0 {
 		return
@@ -183,10 +186,13 @@ func (d *Planner) checkInheritedDefault(r *catalog.Relation, from *catalog.Colum
 func (d *Planner) takeCheck(r, parent *catalog.Relation, k *catalog.Constraint) {
 	switch own := r.Constraint(k.Name); {
 	case own == nil:
-		d.copyConstraint(r, parent, k).Validated = true
+		d.copyConstraint(r, parent, k).Validated = !k.NotEnforced
 	case !d.sameExpr(r, own.Expr, k.Expr):
 		d.failf(-1, pgerr.DuplicateObject, "check constraint name \"%s\" appears multiple times but with different expressions", k.Name)
 	default:
+		if !k.NotEnforced {
+			own.NotEnforced, own.Validated = false, true
+		}
 		if own.Inherited++; own.Inherited == 1 { // by LIKE
 			d.noticeMerged(k)
 		}

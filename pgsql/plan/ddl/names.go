@@ -2,86 +2,33 @@ package ddl
 
 import (
 	"slices"
-	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 )
 
-// identifierMax is NAMEDATALEN - 1.
-const identifierMax = 63
-
-// objectName is PostgreSQL's makeObjectName: name1_name2_label, cut to fit.
-func objectName(name1, name2, label string) string {
-	overhead := 0
-	if name2 != "" {
-		overhead++
-	}
-	if label != "" {
-		overhead += len(label) + 1
-	}
-	room := identifierMax - overhead
-	for len(name1)+len(name2) > room {
-		if len(name1) > len(name2) {
-			name1 = name1[:len(name1)-1]
-		} else {
-			name2 = name2[:len(name2)-1]
-		}
-	}
-	name := trimRunes(name1)
-	if name2 != "" {
-		name += "_" + trimRunes(name2)
-	}
-	if label != "" {
-		name += "_" + label
-	}
-	return name
-}
-
-// trimRunes cuts an incomplete character from the end.
-func trimRunes(s string) string {
-	for s != "" && !utf8.ValidString(s) {
-		s = s[:len(s)-1]
-	}
-	return s
-}
-
 // relationName chooses a name for a new index, sequence or the like.
 func (d *Planner) relationName(schema uint32, name1, name2, label string) string {
-	for n := 0; ; n++ {
-		l := label
-		if n > 0 {
-			l += strconv.Itoa(n)
-		}
-		if name := objectName(name1, name2, l); !d.Edit.NameTaken(schema, name) {
-			return name
-		}
-	}
+	return catalog.FreeName(name1, name2, label, func(name string) bool { return d.Edit.NameTaken(schema, name) })
 }
 
 // constraintName chooses a name for a check or foreign key of r.
 func (d *Planner) constraintName(r *catalog.Relation, name2, label string) string {
-	for n := 0; ; n++ {
-		l := label
-		if n > 0 {
-			l += strconv.Itoa(n)
-		}
-		name := objectName(r.Name, name2, l)
-		if r.Constraint(name) == nil && !d.Edit.ConstraintNameTaken(r.Schema, name) {
-			return name
-		}
-	}
+	return catalog.FreeName(r.Name, name2, label, func(name string) bool { return d.constraintNameTaken(r, name) })
+}
+
+func (d *Planner) constraintNameTaken(r *catalog.Relation, name string) bool {
+	return r.Constraint(name) != nil || d.Edit.ConstraintNameTaken(r.Schema, name)
 }
 
 // keyNames joins column names for an automatic name, as
 // ChooseIndexNameAddition does.
 func keyNames(names []string) string {
 	joined := strings.Join(names, "_")
-	if len(joined) >= 2*identifierMax {
-		joined = joined[:2*identifierMax]
+	if len(joined) >= 2*catalog.IdentifierMax {
+		joined = joined[:2*catalog.IdentifierMax]
 	}
 	return joined
 }
@@ -153,9 +100,9 @@ func (d *Planner) checkNames(next *catalog.Catalog, changed []uint32) {
 func (d *Planner) copyName(r *catalog.Relation, i *catalog.Index) string {
 	columns := keyNames(indexNames(i, r))
 	switch {
-	case i.Primary:
+	case i.IsPrimary():
 		return d.keyIndexName(r, "", "pkey")
-	case i.Excludes != nil:
+	case i.Excludes != nil && i.Temporal == 0:
 		return d.keyIndexName(r, columns, "excl")
 	case i.Constraint != 0:
 		return d.keyIndexName(r, columns, "key")
@@ -165,10 +112,5 @@ func (d *Planner) copyName(r *catalog.Relation, i *catalog.Index) string {
 
 // keyIndexName chooses a name for the index of a constraint, which gets it as well.
 func (d *Planner) keyIndexName(r *catalog.Relation, name2, label string) string {
-	for n, l := 1, label; ; n, l = n+1, label+strconv.Itoa(n) {
-		name := objectName(r.Name, name2, l)
-		if !d.Edit.NameTaken(r.Schema, name) && r.Constraint(name) == nil && !d.Edit.ConstraintNameTaken(r.Schema, name) {
-			return name
-		}
-	}
+	return catalog.FreeName(r.Name, name2, label, func(name string) bool { return d.Edit.NameTaken(r.Schema, name) || d.constraintNameTaken(r, name) })
 }

@@ -27,7 +27,9 @@ func (d *Planner) detachPartition(parent *catalog.Relation, c *ast.AlterTableCmd
 		}
 	}
 	for _, ref := range d.names.Catalog.ReferringTo(parent) {
-		d.checkUnreferred(r, ref)
+		if !ref.Constraint.NotEnforced {
+			d.checkUnreferred(r, ref)
+		}
 	}
 	if c.Concurrently {
 		d.beginDetach(r)
@@ -111,6 +113,11 @@ func (d *Planner) checkUnreferred(r *catalog.Relation, ref catalog.ForeignKeyRef
 	e.Schema, e.Table, e.Constraint = declaring.SchemaName, declaring.Name, name
 	named := d.Edit.Peek(k.RefRelation)
 	referred := emit.HasKey(d.Edit.Family(r), r.Renumber(named, k.RefColumns), values, d.names.Catalog.KeyMatchOf(k, named))
+	if k.Period {
+		own := *k
+		own.RefColumns = r.Renumber(named, k.RefColumns)
+		referred = emit.Covered(catalog.ForeignKeyRef{Relation: ref.Relation, Constraint: &own}, d.Edit.Family(r))
+	}
 	check := RaiseIf(e, keyDetail(columns, "is still referenced from table \""+declaring.Name+"\"."),
 		"SELECT * FROM "+ref.Relation.Physical+" AS t WHERE "+referred)
 	d.add(emit.Op{SQL: check, Checks: ref.Relation.Physical})
@@ -132,7 +139,7 @@ func ForeignKeyName(cat *catalog.Catalog, ref catalog.ForeignKeyRef, table uint3
 	}
 	name, left := k.Name, slices.IndexFunc(partitions, func(p *catalog.Relation) bool { return p.OID == table })
 	for n, label := 0, "fkey"; left >= 0; n, label = n+1, "fkey"+strconv.Itoa(n+1) {
-		if name = objectName(r.Name, keyNames(columns), label); !cat.ConstraintNameTaken(r.Schema, name) {
+		if name = catalog.DerivedName(r.Name, keyNames(columns), label); !cat.ConstraintNameTaken(r.Schema, name) {
 			left--
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 )
@@ -21,7 +22,7 @@ func (d *Planner) passIndex(r *catalog.Relation, i *catalog.Index, only bool) {
 	for _, partition := range d.partitions(r) {
 		if partition.Foreign == nil {
 			i.Invalid = d.takeIndex(partition, r, i).Invalid || i.Invalid
-		} else if i.Unique {
+		} else if i.Unique || i.Excludes != nil {
 			d.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot create unique index on partitioned table \"%s\"", r.Name).
 				WithDetail("Table \"%s\" contains partitions that are foreign tables.", r.Name))
 		}
@@ -30,22 +31,27 @@ func (d *Planner) passIndex(r *catalog.Relation, i *catalog.Index, only bool) {
 
 // checkLocalIndex refuses a constraint that rows of two partitions could violate together.
 func (d *Planner) checkLocalIndex(r *catalog.Relation, i *catalog.Index) {
-	if i.Excludes != nil {
+	if i.Excludes != nil && !d.names.Catalog.Level.Has(level.Definitions) {
 		d.failf(-1, pgerr.FeatureNotSupported, "exclusion constraints are not supported on partitioned tables")
 	}
 	word := "UNIQUE"
-	if i.Primary {
+	if i.IsPrimary() {
 		word = "PRIMARY KEY"
+	} else if !i.IsUnique() {
+		word = "EXCLUDE"
 	}
 	for _, key := range r.Key.Columns {
-		switch {
-		case !i.Unique:
+		switch at := slices.IndexFunc(i.Columns, func(c catalog.IndexColumn) bool { return c.Num == key.Num }); {
+		case !i.Unique && i.Excludes == nil:
 		case key.Num == 0:
 			d.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "unsupported %s constraint with partition key definition", word).
 				WithDetail("%s constraints cannot be used when partition keys include expressions.", word))
-		case !slices.ContainsFunc(i.Columns, func(c catalog.IndexColumn) bool { return c.Num == key.Num }):
+		case at < 0:
 			d.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "unique constraint on partitioned table must include all partitioning columns").
 				WithDetail("%s constraint on table \"%s\" lacks column \"%s\" which is part of the partition key.", word, r.Name, r.ColumnByNum(key.Num).Name))
+		case i.OperatorName(at) != "=":
+			d.failf(-1, pgerr.FeatureNotSupported, "cannot match partition key to index on column \"%s\" using non-equal operator \"%s\"",
+				r.ColumnByNum(key.Num).Name, i.OperatorName(at))
 		}
 	}
 }
@@ -58,7 +64,7 @@ func (d *Planner) takeIndex(r, parent *catalog.Relation, i *catalog.Index) *cata
 			return own
 		}
 	}
-	if i.Primary && r.PrimaryKey() != nil {
+	if i.IsPrimary() && r.DeclaredPrimaryKey() != nil {
 		d.failf(-1, pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", r.Name)
 	}
 	own := d.copyIndex(r, parent, i)
@@ -70,7 +76,8 @@ func (d *Planner) takeIndex(r, parent *catalog.Relation, i *catalog.Index) *cata
 
 func (d *Planner) sameIndex(r *catalog.Relation, own *catalog.Index, parent *catalog.Relation, i *catalog.Index) bool {
 	return own.Unique == i.Unique && own.NullsNotDistinct == i.NullsNotDistinct && own.Deferrable == i.Deferrable && own.Method == i.Method &&
-		d.sameExpr(r, own.Where, i.Where) && own.Excludes == nil && slices.Equal(own.Include, r.Renumber(parent, i.Include)) &&
+		d.sameExpr(r, own.Where, i.Where) && slices.Equal(own.Excludes, i.Excludes) && own.Temporal == i.Temporal &&
+		slices.Equal(own.Include, r.Renumber(parent, i.Include)) &&
 		slices.EqualFunc(own.Columns, i.Columns, func(a, b catalog.IndexColumn) bool {
 			return a.Num == r.Renumber(parent, []int16{b.Num})[0] && d.sameExpr(r, a.Expr, b.Expr) && a.OpClass == b.OpClass && a.Collation == b.Collation
 		})

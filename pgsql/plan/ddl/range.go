@@ -17,7 +17,7 @@ func (d *Planner) CreateRange(s *ast.CreateRangeStmt) *Change {
 	if last := &multi[len(multi)-1]; strings.Contains(*last, "range") {
 		*last = strings.Replace(*last, "range", "multirange", 1)
 	} else {
-		*last = objectName(*last, "", "multirange")
+		*last = catalog.DerivedName(*last, "", "multirange")
 	}
 	var elem, domain types.OID
 	var collation uint32

@@ -83,6 +83,7 @@ func (t *alteration) rebuild() {
 	name := "n" + strings.TrimPrefix(t.r.Physical, "t")
 	valid := *t.r // the rows may violate the others
 	valid.Constraints = slices.DeleteFunc(slices.Clone(t.r.Constraints), func(k *catalog.Constraint) bool { return !k.Validated })
+	valid.NotNulls = nil
 	t.AddSQL(t.tableSQL(&valid, name))
 	t.add(emit.Op{SQL: t.copySQL(name), Verb: emit.VerbFirst, Builds: t.r.Physical})
 	if itself {

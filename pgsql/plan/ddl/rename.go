@@ -270,8 +270,8 @@ func (d *Planner) renameConstraint(s *ast.RenameStmt) *Change {
 	changed := d.Edit.Relation(r.OID)
 	k := d.constraint(changed, s.Sub)
 	tables := []*catalog.Relation{changed}
-	if k.Kind == catalog.Check && !k.NoInherit {
-		tables = d.renameInFamily(r, "constraint", s, func(r *catalog.Relation) catalog.Heritage { return r.Constraint(s.Sub).Heritage })
+	if (k.Kind == catalog.Check || k.Kind == catalog.NotNull) && !k.NoInherit {
+		tables = d.renameInFamily(r, "constraint", s, func(r *catalog.Relation) catalog.Heritage { return d.constraint(r, s.Sub).Heritage })
 	}
 	if k.OwnsIndex() {
 		if d.Edit.NameTaken(r.Schema, s.NewName) {

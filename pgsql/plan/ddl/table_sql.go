@@ -47,7 +47,7 @@ func (d *Planner) tableSQL(r *catalog.Relation, name string) string {
 	}
 	// PostgreSQL tries checks by name, and foreign keys as they were made.
 	place := func(k *catalog.Constraint) string { return map[byte]string{catalog.Check: k.Name}[k.Kind] }
-	for _, k := range slices.SortedStableFunc(slices.Values(r.Constraints), func(a, b *catalog.Constraint) int { return cmp.Compare(place(a), place(b)) }) {
+	for _, k := range slices.SortedStableFunc(slices.Values(r.Enforced()), func(a, b *catalog.Constraint) int { return cmp.Compare(place(a), place(b)) }) {
 		switch k.Kind {
 		case catalog.Check:
 			if !OnClient(d.analyzer, r, k.Expr) {
@@ -113,7 +113,7 @@ func (d *Planner) columnSQL(r *catalog.Relation, c *catalog.Column) string {
 
 func (d *Planner) checkSQL(r *catalog.Relation, k *catalog.Constraint) string {
 	condition := d.physicalCondition(r, k.Expr)
-	for _, key := range r.Constraints {
+	for _, key := range r.Enforced() {
 		// The action of a key may meet a row that violates the check. SQLite only tries those that name a column which is set.
 		if !k.Validated && key.Kind == catalog.ForeignKey && strings.ContainsAny(string([]byte{key.OnUpdate, key.OnDelete}), "cn") {
 			condition = "(" + condition + ") OR typeof(" + r.ColumnByNum(key.Columns[0]).Physical + ") = ''"

@@ -27,7 +27,7 @@ func (d *Planner) tune(r *catalog.Relation, c *ast.AlterTableCmd) bool {
 	case ast.ATSetTablespace:
 		d.setTablespace(r, c.Name)
 	case ast.ATSetAccessMethod:
-		if r.Key != nil && c.Name != "heap" { // the dumps of PostgreSQL 17 and later may set heap
+		if r.Key != nil && c.Name != "heap" && c.Name != "" { // the dumps of PostgreSQL 17 and later may set heap
 			d.failf(-1, pgerr.WrongObjectType, "cannot change access method of a partitioned table")
 		}
 		d.setTableMethod(r, c.Name)
@@ -173,7 +173,7 @@ func (d *Planner) replicaIdentity(r *catalog.Relation, c *ast.AlterTableCmd) {
 		d.failf(-1, pgerr.UndefinedObject, "index \"%s\" for table \"%s\" does not exist", c.Name, r.Name)
 	case index == nil:
 		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not an index for table \"%s\"", c.Name, r.Name)
-	case !index.Unique:
+	case !index.IsUnique():
 		refuse(pgerr.WrongObjectType, "non-unique")
 	case index.Constraint != 0 && r.ConstraintByOID(index.Constraint).Deferrable:
 		refuse(pgerr.FeatureNotSupported, "non-immediate")

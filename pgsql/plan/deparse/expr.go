@@ -543,7 +543,7 @@ func (p *deparser) sourceKeyword(x *tree.Call) string {
 	rest := p.source[x.Pos:]
 	for _, word := range [...]string{
 		"CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME", "LOCALTIMESTAMP", "LOCALTIME",
-		"CURRENT_USER", "CURRENT_ROLE", "CURRENT_CATALOG", "CURRENT_SCHEMA", "SESSION_USER",
+		"CURRENT_USER", "CURRENT_ROLE", "CURRENT_CATALOG", "CURRENT_SCHEMA", "SESSION_USER", "SYSTEM_USER",
 	} {
 		if len(rest) >= len(word) && strings.EqualFold(rest[:len(word)], word) {
 			return word

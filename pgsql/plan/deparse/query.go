@@ -44,6 +44,8 @@ type Printer struct {
 	Cat   *catalog.Catalog // says what tables and columns are called; it may be newer than the tree
 	Path  []string
 	Keeps bool // the text is for the catalog, not for a client
+	// BareColumns has the outermost query name its columns without their table, if it has only one.
+	BareColumns bool
 
 	Function  string   // whose body is printed, or ""
 	Arguments []string // their names
@@ -54,6 +56,7 @@ type Printer struct {
 	joins     []*tree.Join                // of these queries, each before those in it, but for those being printed
 	calls     map[*tree.Entry]*tree.Query // of set-returning functions in select lists
 	bare      bool                        // columns are written without their table
+	outputs   []*tree.Target              // of the query whose ORDER BY is being printed
 }
 
 // Condition prints an expression over the only table of a query, whose columns are named without it outside of sub-queries.
@@ -94,7 +97,7 @@ func (p *deparser) unknown() { panic(unprintable{}) }
 func (p *deparser) selectQuery(q *tree.Query, c queryContext) {
 	defer func(indent int, bare bool) { p.indent, p.query.bare = indent, bare }(p.indent, p.query.bare)
 	defer p.nameTables(q)()
-	p.query.bare = false
+	p.query.bare, p.query.BareColumns = p.query.BareColumns && len(q.From) == 1 && len(tree.Leaves(q.From...)) == 1, false
 	p.with(q)
 	if q.Op != ast.SetOpNone {
 		p.setOperation(q, c, true)
@@ -103,7 +106,9 @@ func (p *deparser) selectQuery(q *tree.Query, c queryContext) {
 	}
 	if len(q.Order) > 0 {
 		p.clause(" ORDER BY ", 1)
+		p.query.outputs = q.Visible()
 		p.orderKeys(q.Order, q.Op != ast.SetOpNone)
+		p.query.outputs = nil
 	}
 	if q.Offset != nil {
 		p.clause(" OFFSET ", 0)
@@ -480,6 +485,11 @@ func (p *deparser) sortExpr(x tree.Expr) {
 		return
 	case *tree.Var:
 		paren = false
+		other := func(t *tree.Target) bool { return t.Name == x.Entry.Columns[x.Col].Name && !tree.Equal(t.X, x) }
+		if p.query != nil && p.query.bare && slices.ContainsFunc(p.query.outputs, other) { // a bare name would mean that output
+			p.query.bare = false
+			defer func() { p.query.bare = true }()
+		}
 	case *tree.Call, *tree.Aggregate, *tree.WindowCall:
 		paren = true
 	case *tree.Cast:

@@ -173,7 +173,7 @@ func (e *emitter) update(c *tree.Change) {
 
 // rechecked are the columns that are set to themselves for checks that are NOT VALID: SQLite only tries those of columns that are set.
 func rechecked(target *tree.Entry, set []tree.Assignment) (columns []*catalog.Column) {
-	for _, k := range target.Relation.Constraints {
+	for _, k := range target.Relation.Enforced() {
 		if k.Kind != catalog.Check || k.Validated || len(k.Columns) == 0 {
 			continue
 		}

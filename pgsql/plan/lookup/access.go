@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -154,4 +155,17 @@ func (l *Names) RoleOf(spec ast.RoleSpec) *catalog.Role {
 		l.Failf(-1, pgerr.UndefinedObject, "role \"%s\" does not exist", spec.Name)
 	}
 	return r
+}
+
+// NeedLevel refuses what the catalogs of the database's level cannot describe. instead says what else the user can do.
+func (l *Names) NeedLevel(item level.Level, pos int, what, instead string) {
+	if !l.Catalog.Level.Has(item) {
+		l.Fail(pos, ErrLevel(l.Catalog.Current(), item, what, instead))
+	}
+}
+
+// ErrLevel is the error for what needs a higher level of a database.
+func ErrLevel(d *catalog.Database, item level.Level, what, instead string) *pgerr.Error {
+	return pgerr.Unsupported("%s not supported at level %s", what, level.V15).
+		WithHint("%s Or raise the level: ALTER DATABASE %s SET %s = %s.", instead, catalog.QuoteIdent(d.Name), level.Setting, item)
 }

@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
@@ -113,8 +114,8 @@ func (l *Names) Function(call *ast.FuncCall, in []types.OID, names []string) (fo
 	return l.chosen(best, call), 0
 }
 
-// laterCandidates returns the functions of PostgreSQL 16 to 18 that a call may mean. They count only where no other function takes the
-// arguments: programs may have their own of these names.
+// laterCandidates returns the functions of PostgreSQL 16 to 18 that a call may mean. At level 15 they count only where no other function
+// takes the arguments: programs may have their own of these names.
 func laterCandidates(call *ast.FuncCall, args int, names []string) []typeconv.Candidate {
 	last := len(call.Name) - 1
 	if last > 0 && call.Name[last-1] != "pg_catalog" {
@@ -147,6 +148,9 @@ func (l *Names) functionsNamed(names []string, pos int) []*builtin.Function {
 		}
 	}
 	system := systemFunctions(name, schema)
+	if later := builtin.LaterFunctions(name); later != nil && (schema == "" || schema == "pg_catalog") && l.Catalog.Level.Has(level.BuiltinsFirst) {
+		system = slices.Concat(system, slices.DeleteFunc(slices.Clone(later), func(f *builtin.Function) bool { return extendsOlder(f, system) }))
+	}
 	if schema == "pg_catalog" {
 		return system
 	}
@@ -187,6 +191,12 @@ func (l *Names) functionsNamed(names []string, pos int) []*builtin.Function {
 		}
 	}
 	return found
+}
+
+// extendsOlder tells whether a later function is an older one with another argument that has a default. A call without that argument
+// would fit both, so the later one stays among the laterCandidates.
+func extendsOlder(f *builtin.Function, older []*builtin.Function) bool {
+	return slices.ContainsFunc(older, func(old *builtin.Function) bool { return slices.Equal(old.Args, f.Args[:len(f.Args)-len(f.Defaults)]) })
 }
 
 // signature returns the types of the arguments as they were declared.

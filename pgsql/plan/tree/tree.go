@@ -614,6 +614,7 @@ type Column struct {
 	OID      types.OID
 	Typmod   int32
 	Physical string
+	Shown    string // catalog.Column.Shown, unless the query is only printed
 	Relation uint32 // relation and column it comes from, for RowDescription
 	Num      int16
 	Fields   []int    // of a row: the hidden columns with its fields

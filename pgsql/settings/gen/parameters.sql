@@ -2,6 +2,8 @@
 --
 --   psql -X -f gen/parameters.sql >parameters.tsv
 --
+-- parameters18.tsv has the lines from PostgreSQL 18 whose names are new, but for transaction_timeout, which both levels have.
+--
 -- Columns: name, type, context, unit, least and greatest value, values of an enum,
 -- value at boot, flags, category, description and its second sentence. The texts are
 -- PostgreSQL's: see LICENSE.postgresql.

@@ -77,6 +77,9 @@ spec:
             - --join={{ $nodes }}:7432
             - --open-metrics # the kubelet has no password for /readyz
             - --log-format=json
+            {{- with .Values.postgresVersion }}
+            - {{ printf "--postgres-version=%v" . | quote }}
+            {{- end }}
             {{- with .Values.archive }}
             - {{ printf "--archive=%s" . | quote }}
             {{- end }}

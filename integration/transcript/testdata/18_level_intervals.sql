@@ -1,0 +1,27 @@
+SET client_min_messages = notice;
+CREATE SCHEMA level_intervals;
+SET search_path = level_intervals;
+CREATE TABLE spans (n serial, i interval day to second UNIQUE DEFAULT 'infinity');
+INSERT INTO spans (i) VALUES (DEFAULT), (' -Infinity '), ('1 day'), ('-2 days');
+INSERT INTO spans (i) VALUES ('+infinity');
+SELECT 'infinity ago'::interval;
+SELECT i, -i AS negated, isfinite(i), i + '1 hour' AS later, i * -2 AS times, i / 2 AS half, justify_interval(i), date_trunc('hour', i),
+  extract(epoch FROM i) AS epoch, extract(day FROM i) AS day, extract(minute FROM i) AS minute, to_char(i, 'DD'), to_json(i) FROM spans ORDER BY i;
+SELECT timestamp '2020-01-01' + i AS sum, date '2020-01-01' - i AS difference, interval_send(i) FROM spans ORDER BY i;
+SELECT timestamp 'infinity' - timestamp '2020-01-01' AS since, age(timestamptz '-infinity', now()), age(timestamp 'infinity'), interval '-1 day' * 'infinity' AS product;
+SELECT n, sum(i) OVER w, avg(i) OVER w FROM spans WHERE n > 1 WINDOW w AS (ORDER BY n ROWS 1 PRECEDING) ORDER BY n;
+SELECT i, count(*) OVER (ORDER BY i RANGE 'infinity' PRECEDING) FROM spans ORDER BY i;
+SELECT min(i), max(i) FROM spans;
+SELECT sum(i) FROM spans;
+SELECT interval 'infinity' - interval 'infinity';
+SELECT interval 'infinity' * 0;
+SELECT interval 'infinity' / 'infinity';
+SELECT timestamp 'infinity' - timestamp 'infinity';
+SELECT timestamp '-infinity' + interval 'infinity';
+SELECT time '10:00' + interval 'infinity';
+SELECT interval 'infinity'::time;
+SELECT now() AT TIME ZONE interval 'infinity';
+SELECT date_bin('infinity', timestamp '2020-01-01', timestamp '2000-01-01');
+SELECT generate_series(timestamp '2020-01-01', '2021-01-01', 'infinity');
+SET client_min_messages = warning;
+DROP SCHEMA level_intervals CASCADE;

@@ -1,0 +1,91 @@
+package ddl
+
+import (
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// A virtual generated column is computed when its row is written, and kept, like a stored one: its expression is immutable, so readers
+// see the same values (docs/decisions/0124). This file refuses what PostgreSQL refuses for such a column, so that a dump restores there.
+
+// declareGenerated makes a column a generated one, whose expression follows.
+func (d *Planner) declareGenerated(c *catalog.Column, def *ast.Constraint) {
+	if c.Generated = 's'; def.Virtual {
+		d.names.NeedLevel(level.Definitions, def.Pos(), "virtual generated columns are", "Write STORED after the expression.")
+		c.Generated = catalog.Virtual
+	}
+}
+
+// checkVirtualExpr refuses functions and types of users in the expression of a virtual column.
+func (d *Planner) checkVirtualExpr(x tree.Expr) {
+	refuse := func(pos int, what string) {
+		d.fail(pos, pgerr.New(pgerr.FeatureNotSupported, "generation expression uses user-defined %s", what).
+			WithDetail("Virtual generated columns that make use of user-defined %ss are not yet supported.", what))
+	}
+	tree.Walk(x, func(x tree.Expr) bool {
+		if call, ok := x.(*tree.Call); ok && (call.Fn.Declared() || call.Fn.Extension != "") {
+			refuse(x.Position(), "function")
+		} else if isUserType(x.Type()) || tree.DomainOf(x) != 0 {
+			refuse(x.Position(), "type")
+		}
+		return true
+	})
+}
+
+func isUserType(oid types.OID) bool { return uint32(oid) >= catalog.FirstUserOID }
+
+// checkVirtualColumns looks at the tables that the statement has changed.
+func (d *Planner) checkVirtualColumns() {
+	if !d.names.Catalog.Level.Has(level.Definitions) {
+		return
+	}
+	for _, oid := range d.Edit.Changed() {
+		r := d.Edit.Peek(oid)
+		for i := 0; r != nil && i < len(r.Columns); i++ {
+			if r.Columns[i].Generated == catalog.Virtual {
+				d.checkVirtualColumn(r, r.Columns[i])
+			}
+		}
+	}
+}
+
+func (d *Planner) checkVirtualColumn(r *catalog.Relation, c *catalog.Column) {
+	if c.Domain != 0 {
+		d.failf(-1, pgerr.FeatureNotSupported, "virtual generated column \"%s\" cannot have a domain type", c.Name)
+	} else if isUserType(c.Type) {
+		d.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "virtual generated column \"%s\" cannot have a user-defined type", c.Name).
+			WithDetail("Virtual generated columns that make use of user-defined types are not yet supported."))
+	}
+	refuse := func(what string) {
+		d.failf(-1, pgerr.FeatureNotSupported, "%s on virtual generated columns are not supported", what)
+	}
+	for _, i := range r.Indexes {
+		switch {
+		case d.names.Catalog.Index(i.OID) != nil || !(&alteration{Planner: d, r: r}).indexUses(i, c.Num):
+		case i.IsPrimary():
+			refuse("primary keys")
+		case i.Constraint != 0:
+			refuse("unique constraints")
+		default:
+			refuse("indexes")
+		}
+	}
+	if slices.ContainsFunc(r.Constraints, func(k *catalog.Constraint) bool {
+		return k.Kind == catalog.ForeignKey && slices.Contains(k.Columns, c.Num)
+	}) {
+		refuse("foreign key constraints")
+	}
+}
+
+// errGeneratedKind is the error for a child's generated column of another kind than its parent's.
+func errGeneratedKind(parent, child *catalog.Column) *pgerr.Error {
+	words := map[byte]string{'s': "STORED", catalog.Virtual: "VIRTUAL"}
+	return pgerr.New(pgerr.DatatypeMismatch, "column \"%s\" inherits from generated column of different kind", parent.Name).
+		WithDetail("Parent column is %s, child column is %s.", words[parent.Generated], words[child.Generated])
+}
