@@ -31,12 +31,7 @@ func reach(t *testing.T, dsn, version string) server {
 	if err != nil {
 		t.Fatal(err)
 	}
-	out, err := harness.Run(t, nil, "../../scripts/postgres-bin.sh", version)
-	if err != nil {
-		t.Fatal(out)
-	}
-	lines := strings.Split(strings.TrimSpace(out), "\n")
-	return server{u.Host, lines[len(lines)-1]}
+	return server{u.Host, harness.PostgresBin(t, version)}
 }
 
 func (s server) env() []string {
