@@ -5,6 +5,7 @@
 //	make regress                  all files; the report is bin/regress-report.txt
 //	make regress FILE=int4,text   these files; the differences are printed, too
 //	make regress REWRITE=1        raises the scores after a correction
+//	make regress PG_VERSION=18    the suite of PostgreSQL 18 at level 18, with testdata/score18.txt
 //
 // psql itself runs a file on PostgreSQL, through a proxy that records what psql sends
 // and what it gets: variables, \d, \gexec, COPY data and reconnections are what they are

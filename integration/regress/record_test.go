@@ -35,21 +35,22 @@ type Exchange struct {
 	Answer  Answer
 }
 
-// An oracle records files on a PostgreSQL 15 that nobody else uses.
+// An oracle records files on a PostgreSQL that nobody else uses.
 type oracle struct {
 	dsn     *url.URL
 	version string
+	client  string // psql of that version
 	suite   *suite
 	mu      sync.Mutex // guards the databases' names: one file is recorded at a time
 	ready   bool       // the template with the setup's tables exists
 }
 
-func newOracle(dsn string, s *suite) (*oracle, error) {
+func newOracle(dsn, client string, s *suite) (*oracle, error) {
 	u, err := url.Parse(dsn)
 	if err != nil {
 		return nil, err
 	}
-	o := &oracle{dsn: u, suite: s}
+	o := &oracle{dsn: u, client: client, suite: s}
 	conn, err := pgconn.Connect(context.Background(), dsn)
 	if err != nil {
 		return nil, err
@@ -196,7 +197,7 @@ func (o *oracle) psql(address, database, name string) error {
 	}
 	ctx, done := context.WithTimeout(context.Background(), fileLimit)
 	defer done()
-	cmd := exec.CommandContext(ctx, "psql", "-X", "-a", "-q", "-v", "HIDE_TABLEAM=on", "-v", "HIDE_TOAST_COMPRESSION=on",
+	cmd := exec.CommandContext(ctx, o.client, "-X", "-a", "-q", "-v", "HIDE_TABLEAM=on", "-v", "HIDE_TOAST_COMPRESSION=on",
 		"-d", fmt.Sprintf("host=%s port=%s dbname=%s user=postgres sslmode=disable gssencmode=disable", host, port, database))
 	cmd.Dir = dir
 	// PostgreSQL's driver has PST8PDT, which newer zone data give another history.

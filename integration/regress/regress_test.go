@@ -1,10 +1,12 @@
 package regress
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -27,7 +29,7 @@ func TestRegress(t *testing.T) {
 	if err != nil {
 		t.Fatalf("no regression suite; scripts/pg-regress-sources.sh fetches it: %v", err)
 	}
-	oracle, err := newOracle(dsn, s)
+	oracle, err := newOracle(dsn, filepath.Join(harness.PostgresBin(t, cmp.Or(later, "15")), "psql"), s)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,7 +42,10 @@ func TestRegress(t *testing.T) {
 		names = strings.Split(*files, ",")
 	}
 	var mu sync.Mutex // guards r
-	node := harness.Start(t, 1).Nodes[0]
+	node := harness.NewNode(t, "n1")
+	node.Args = []string{"--postgres-version", cmp.Or(later, "15")}
+	node.Start()
+	node.WaitReady()
 	node.MustQuery("CREATE DATABASE " + database)
 	setup := &replayed{file: setupFile, player: &player{oids: map[string]string{}}, reasons: reasons, spoiled: map[string]bool{}, tied: map[string][]string{}}
 	setup.replay(t, node, oracle, []string{setupFile})
@@ -239,7 +244,7 @@ func (r *replayed) judge(o *outcome, e Exchange, got Answer) {
 	}
 }
 
-const scoreFile = "testdata/score.txt"
+var scoreFile = "testdata/score" + later + ".txt"
 
 // A score is what a file has reached.
 type score struct{ same, different, sqlite int }

@@ -18,14 +18,17 @@ type suite struct {
 	needs map[string][]string // files that a file needs to have run, besides the setup
 }
 
-var scheduleNeeds = regexp.MustCompile(`^# (\w+) depends on (.*)`)
+var scheduleNeeds = regexp.MustCompile(`^# (\w+) depends on (\w+(?:, \w+)*)`)
+
+// later is the major version of PostgreSQL whose suite is replayed, at that level. It is "" for 15.
+var later = strings.TrimPrefix(os.Getenv("PG_VERSION"), "15")
 
 func cacheDir() (string, error) {
 	if dir := os.Getenv("POLYREME_PG_REGRESS_DIR"); dir != "" {
-		return dir, nil
+		return filepath.Join(dir, later), nil
 	}
 	cache, err := os.UserCacheDir()
-	return filepath.Join(cache, "polyreme", "pg-regress"), err
+	return filepath.Join(cache, "polyreme", "pg-regress", later), err
 }
 
 func openSuite() (*suite, error) {
@@ -46,10 +49,11 @@ func openSuite() (*suite, error) {
 			s.needs[m[1]] = append(s.needs[m[1]], strings.Fields(strings.ReplaceAll(m[2], ",", " "))...)
 		}
 	}
-	// A name without a file is not part of the suite of every minor version.
+	// A name without a file is not part of the suite of every minor version. The recorder takes one statement at a time, so it
+	// cannot follow a pipeline.
 	s.files = slices.DeleteFunc(s.files, func(name string) bool {
 		_, err := os.Stat(filepath.Join(dir, name+".sql"))
-		return err != nil
+		return err != nil || name == "psql_pipeline"
 	})
 	return s, nil
 }
