@@ -3,6 +3,7 @@ package replication
 import (
 	"bufio"
 	"flag"
+	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -183,4 +184,27 @@ func TestMigrateSchema(t *testing.T) {
 		"SELECT rolname, rolpassword, rolconnlimit, rolvaliduntil, pg_has_role(oid, 'staff', 'MEMBER') FROM pg_authid WHERE rolname = 'the app'",
 		"SELECT setconfig[1] FROM pg_db_role_setting ORDER BY 1", "SELECT datdba::regrole, has_database_privilege('the app', oid, 'CONNECT'), has_database_privilege('public', oid, 'TEMP') FROM pg_database WHERE datname = 'shop'",
 		`SELECT relacl FROM pg_class WHERE oid = '"Shop".t'::regclass`)
+}
+
+// TestMigrateFrom18: the database gets the level of its source, with the definitions that need it, and goes back again.
+func TestMigrateFrom18(t *testing.T) {
+	t.Setenv("PATH", strings.TrimSpace(run(t, "../../scripts/postgres-bin.sh", "18"))+":"+os.Getenv("PATH")) // for pg_dump
+	m := newMover(t, "18", harness.Start(t, 1))
+	psql(t, m.from, `CREATE EXTENSION btree_gist; CREATE ROLE keeper;
+		CREATE TABLE item (id uuid PRIMARY KEY DEFAULT uuidv7(), n int CONSTRAINT has_n NOT NULL, twice int GENERATED ALWAYS AS (2 * n), CHECK (n < 0) NOT ENFORCED);
+		CREATE TABLE price (item int, during daterange, cents int, PRIMARY KEY (item, during WITHOUT OVERLAPS)); GRANT MAINTAIN ON item TO keeper;
+		INSERT INTO item (n) VALUES (1), (2); INSERT INTO price VALUES (1, '[2020-01-01,2021-01-01)', 5), (1, '[2021-01-01,)', 6)`)
+	const change = "INSERT INTO item (n) VALUES (3); UPDATE item SET n = n + 1; UPDATE price SET cents = cents + 1 WHERE upper_inf(during)"
+	all := []string{
+		"TABLE item ORDER BY id", "TABLE price ORDER BY during", "SELECT has_table_privilege('keeper', 'item', 'MAINTAIN')",
+		"SELECT conname, pg_get_constraintdef(oid) FROM pg_constraint WHERE connamespace = 'public'::regnamespace ORDER BY 1",
+	}
+	m.must()
+	psql(t, m.from, change)
+	m.must("cutover", "--stream-back")
+	m.expectEqual(all...)
+	psql(t, m.to, change)
+	m.must("back")
+	m.expectEqual(all...)
+	m.expectNothingLeft()
 }
