@@ -213,3 +213,16 @@ func TestTemporalKeysOfTwoWriters(t *testing.T) {
 		}
 	})
 }
+
+func TestLevel18ShowsTheOriginOfASubscription(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := sqltest.Start(t, 1).Nodes[0].Connect()
+		const options = "SELECT string_agg(suborigin || ' ' || subrunasowner, ', ' ORDER BY subname) FROM pg_subscription"
+		sqltest.Expect(t, a, "CREATE SUBSCRIPTION a CONNECTION '' PUBLICATION p WITH (connect = false, origin = none)", "")
+		sqltest.Expect(t, a, sqltest.RaiseLevel, "")
+		sqltest.Expect(t, a, "CREATE SUBSCRIPTION b CONNECTION '' PUBLICATION p WITH (connect = false)", "")
+		sqltest.Expect(t, a, options, "none true, any true")
+		sqltest.Expect(t, a, "ALTER SUBSCRIPTION a SET (origin = any); ALTER SUBSCRIPTION b SET (origin = none)", "")
+		sqltest.Expect(t, a, options, "any true, none true")
+	})
+}

@@ -93,6 +93,9 @@ func (c *Catalog) Raise(oids *OIDs) []Op {
 		w.add(column.addSQL(), nil)
 		w.add(column.fillSQL(), nil)
 	}
+	for _, x := range c.Entities(PgSubscriptionOID) {
+		w.add("UPDATE pg_subscription SET suborigin = ?2 WHERE oid = ?1", []types.Value{number(x.OID), x.Subscription().origin()})
+	}
 	w.addRows18()
 	for _, r := range c.namedNotNulls(oids) {
 		w.add(r.table.insertSQL(), r.values)

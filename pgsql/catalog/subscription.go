@@ -3,6 +3,7 @@ package catalog
 import (
 	"slices"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 )
 
@@ -52,6 +53,7 @@ var OriginTablesSQL = []string{
 var (
 	pgSubscription = newTable("pg_subscription", `oid* subdbid subskiplsn subname subowner subenabled subbinary substream subtwophasestate
 		subdisableonerr subconninfo subslotname subsynccommit subpublications`)
+	pgSubscription18    = &table{pgSubscription.name, append(slices.Clip(pgSubscription.columns), "suborigin"), pgSubscription.key}
 	pgSubscriptionRel   = newTable("pg_subscription_rel", `srsubid* srrelid* srsubstate`)
 	pgReplicationOrigin = newTable("pg_replication_origin", `roident* roname`)
 	ownOrigin           = newTable("polyreme_origin", `id*`)
@@ -74,14 +76,28 @@ func (s *Subscription) row(w *rowWriter, x *Entity) {
 	if s.Slot != "" {
 		slot = text(s.Slot)
 	}
-	w.add(pgSubscription, number(x.OID), number(s.Database), types.LSNValue(s.Skip), text(x.Name), number(x.Owner), flag(s.Enabled), flag(s.Binary),
-		flag(s.Streaming), char('d'), flag(s.DisableOnError), text(s.Connection), slot, text(s.SynchronousCommit), textArray(s.Publications))
+	t, values := pgSubscription, []types.Value{
+		number(x.OID), number(s.Database), types.LSNValue(s.Skip), text(x.Name), number(x.Owner), flag(s.Enabled), flag(s.Binary),
+		flag(s.Streaming), char('d'), flag(s.DisableOnError), text(s.Connection), slot, text(s.SynchronousCommit), textArray(s.Publications),
+	}
+	if w.level.Has(level.Catalogs) {
+		t, values = pgSubscription18, append(values, s.origin())
+	}
+	w.add(t, values...)
 	w.add(ownSubscription, number(x.OID), flag(s.OnlyLocal))
 	w.add(pgReplicationOrigin, number(x.OID), text("pg_"+oidText(x.OID)))
 	w.add(ownOrigin, number(x.OID))
 	for _, t := range s.Tables {
 		w.add(pgSubscriptionRel, number(x.OID), number(t.OID), char(t.State))
 	}
+}
+
+// origin is the value of suborigin.
+func (s *Subscription) origin() types.Value {
+	if s.OnlyLocal {
+		return text("none")
+	}
+	return text("any")
 }
 
 func readSubscription(v []types.Value) *Entity {

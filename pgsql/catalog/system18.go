@@ -32,7 +32,7 @@ var addedColumns = []addedColumn{
 	{"pg_subscription", "subfailover", "0"},
 	{"pg_subscription", "suborigin", "'any'"},
 	{"pg_subscription", "subpasswordrequired", "1"},
-	{"pg_subscription", "subrunasowner", "0"},
+	{"pg_subscription", "subrunasowner", "1"},
 }
 
 func (a addedColumn) addSQL() string {
