@@ -282,6 +282,8 @@ func (t *alteration) named(name string) *catalog.Constraint {
 func (t *alteration) alterConstraint(def *ast.Constraint) {
 	k := t.named(def.Name)
 	switch {
+	case def.NoInherit && !t.names.Catalog.Level.Has(level.NotNullRows):
+		t.failf(-1, pgerr.FeatureNotSupported, "FOREIGN KEY constraints cannot be marked NO INHERIT")
 	case def.AltersInherit:
 		t.names.NeedLevel(level.NotNullRows, -1, "ALTER CONSTRAINT with INHERIT or NO INHERIT is", "Drop the constraint and add it again.")
 		t.failf(-1, pgerr.WrongObjectType, "constraint \"%s\" of relation \"%s\" is not a not-null constraint", k.Name, t.r.Name)
