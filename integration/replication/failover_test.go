@@ -22,7 +22,7 @@ func load(t testing.TB, dsn string) (stop func()) {
 	var running sync.WaitGroup
 	running.Go(func() {
 		for ; ctx.Err() == nil; time.Sleep(50 * time.Millisecond) {
-			_ = exec.CommandContext(ctx, "pgbench", "-n", "-c", "2", "-R", "50", "-T", "600", dsn).Run()
+			_ = exec.CommandContext(ctx, "pgbench", "-n", "-c", "2", "-R", "200", "-T", "600", dsn).Run()
 		}
 	})
 	stop = func() {
