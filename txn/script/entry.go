@@ -94,7 +94,8 @@ func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting, kee
 		if err := w.step(st, keep); err != nil {
 			return nil, 0, err
 		}
-		if st.KeysOff() {
+		// SQLite prepares all its statements anew after each switch, so the keys stay off between two such steps.
+		if st.KeysOff() && (i+1 == len(t.Steps) || t.Replaced != nil || !t.Steps[i+1].KeysOff()) {
 			w.share(raftlog.Operation{Kind: raftlog.OpCheck})
 		}
 	}
