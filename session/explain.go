@@ -59,6 +59,9 @@ func (s *Session) explained(ctx context.Context, p *portal) (*portal, error) {
 		}
 		return inner, err
 	}
+	if t, ok := query.(*ast.CreateTableAsStmt); ok && !isSelect(t.Query) {
+		return s.creationOverExecuted(ctx, p, t)
+	}
 	inner, _, err := (&functionHost{Session: s, ctx: ctx}).start(ctx, st, p.Params)
 	if err == nil {
 		inner.Cursor = cursor

@@ -65,15 +65,31 @@ func (s *Session) executeSQL(ctx context.Context, p *portal, t *ast.ExecuteStmt,
 
 // createAsExecuted runs CREATE TABLE AS EXECUTE: that statement over the prepared query, with its parameters.
 func (s *Session) createAsExecuted(ctx context.Context, p *portal, t *ast.CreateTableAsStmt, last bool, r *pgwire.Reply) (bool, error) {
-	query, err := s.executed(ctx, p, t.Query.(*ast.ExecuteStmt))
+	create, err := s.creationOverExecuted(ctx, p, t)
 	if err != nil {
 		return true, err
+	}
+	planned := create.Plan
+	for _, n := range planned.Notices {
+		s.notice(n, r)
+	}
+	if t.Into.WithNoData && planned.Notices == nil { // PostgreSQL runs the query for no rows
+		planned.Tag, planned.TagCount = "SELECT", true
+	}
+	return s.run(ctx, create, 0, last, r)
+}
+
+// creationOverExecuted returns the portal of CREATE TABLE AS over the query that its EXECUTE names.
+func (s *Session) creationOverExecuted(ctx context.Context, p *portal, t *ast.CreateTableAsStmt) (*portal, error) {
+	query, err := s.executed(ctx, p, t.Query.(*ast.ExecuteStmt))
+	if err != nil {
+		return nil, err
 	} else if query == nil || !isSelect(query.Plan.Raw.Stmt) {
-		return true, pgerr.New(pgerr.WrongObjectType, "prepared statement is not a SELECT")
+		return nil, pgerr.New(pgerr.WrongObjectType, "prepared statement is not a SELECT")
 	}
 	cat, err := s.client.Catalog(ctx)
 	if err != nil {
-		return true, err
+		return nil, err
 	}
 	create, raw := *t, query.Plan.Raw
 	create.Query, raw.Stmt = raw.Stmt, &create
@@ -82,16 +98,7 @@ func (s *Session) createAsExecuted(ctx context.Context, p *portal, t *ast.Create
 		declared[i] = uint32(oid)
 	}
 	planned, err := s.planRaw(ctx, raw, query.Plan.Text, declared, cat)
-	if err != nil {
-		return true, err
-	}
-	for _, n := range planned.Notices {
-		s.notice(n, r)
-	}
-	if t.Into.WithNoData && planned.Notices == nil { // PostgreSQL runs the query for no rows
-		planned.Tag, planned.TagCount = "SELECT", true
-	}
-	return s.run(ctx, &portal{Portal: txn.Portal{Plan: planned, Params: query.Params}, started: true}, 0, last, r)
+	return &portal{Portal: txn.Portal{Plan: planned, Params: query.Params}, started: true}, err
 }
 
 func isSelect(stmt ast.Stmt) bool {

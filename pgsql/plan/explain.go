@@ -40,7 +40,11 @@ func (a planner) explain(s *ast.ExplainStmt) *Statement {
 		Kind: Explain, Tag: "EXPLAIN", Explain: p,
 		Columns: []Column{{Name: "QUERY PLAN", Type: cmp.Or(explainTypes[p.Options.Format], types.TextOID), Typmod: -1}},
 	}
-	if _, prepared := s.Query.(*ast.ExecuteStmt); prepared {
+	executed := s.Query
+	if create, ok := executed.(*ast.CreateTableAsStmt); ok {
+		executed = create.Query
+	}
+	if _, prepared := executed.(*ast.ExecuteStmt); prepared {
 		return st
 	}
 	a.explained = &p.Options

@@ -9,7 +9,7 @@ import (
 func (a *Analyzer) sortsBefore(keys []tree.SortKey, row []tree.Expr) (before, equal tree.Expr) {
 	for i := len(keys) - 1; i >= 0; i-- {
 		k := &keys[i]
-		oid := a.commonType([]tree.Expr{row[i], k.X}, "WITHIN GROUP")
+		oid := a.commonType([]tree.Expr{k.X, row[i]}, "WITHIN GROUP")
 		k.X = a.coerceCommon(k.X, oid, "WITHIN GROUP")
 		pair := []tree.Expr{k.X, direct(a.coerceCommon(row[i], oid, "WITHIN GROUP"))}
 		first, last := "$1", "$2"

@@ -76,7 +76,7 @@ func (a *Analyzer) hypothetical(s *Scope, e *ast.FuncCall, fn *builtin.Function,
 func (a *Analyzer) hypotheticalCall(s *Scope, x *tree.Aggregate, row []tree.Expr) tree.Expr {
 	for i := range x.Order {
 		k := &x.Order[i]
-		oid := a.commonType([]tree.Expr{row[i], k.X}, "WITHIN GROUP")
+		oid := a.commonType([]tree.Expr{k.X, row[i]}, "WITHIN GROUP")
 		k.X = a.coerceCommon(k.X, oid, "WITHIN GROUP")
 		x.Direct, x.Args = append(x.Direct, a.coerceCommon(row[i], oid, "WITHIN GROUP")), append(x.Args, k.X)
 	}

@@ -59,7 +59,7 @@ const InPublication = inWhere
 type Scope struct {
 	parent *Scope
 	Items  []Item
-	// covered are the items within joins that have an alias, and EXCLUDED. They only serve the message for who names them.
+	// covered are the items within joins that have an alias, EXCLUDED, and the target of a write within its FROM. They only serve the message for who names them.
 	covered []Item
 	hidden  []Item // what else is in FROM while the condition of a join is analyzed
 	ctes    []*tree.CTE

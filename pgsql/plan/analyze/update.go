@@ -55,6 +55,7 @@ func (m Modifier) finishChange(s *Scope, c *tree.Change, t *written, command byt
 
 // writeFrom analyzes FROM of UPDATE or USING of DELETE beside the target.
 func (m Modifier) writeFrom(s *Scope, target Item, q *tree.Query, list []ast.TableExpr) []Item {
+	s.covered = append(s.covered, target)
 	(&selection{m.Analyzer, s, q}).from(list)
 	for i := range s.Items {
 		if s.Items[i].hasRel {

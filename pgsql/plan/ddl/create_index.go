@@ -26,16 +26,16 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *Change {
 	if s.Concurrently && found.Key != nil && !found.IsTemporary() {
 		d.failf(-1, pgerr.FeatureNotSupported, "cannot create index on partitioned table \"%s\" concurrently", found.Name)
 	}
-	if s.Name != "" && d.Edit.NameTaken(found.Schema, s.Name) {
-		if s.IfNotExists {
-			d.names.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Name)
-			return d.Nothing()
-		}
-		d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Name)
+	taken := s.Name != "" && d.Edit.NameTaken(found.Schema, s.Name)
+	if taken && s.IfNotExists {
+		d.names.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Name)
+		return d.Nothing()
 	}
 	r := d.Edit.Relation(found.OID)
 	index := d.readIndex(r, s)
-	if index.Name == "" {
+	if taken {
+		d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Name)
+	} else if index.Name == "" {
 		index.Name = d.relationName(r.Schema, r.Name, keyNames(indexNames(index, r)), "idx")
 	}
 	if d.newIndex(r, index); !index.Kept() {

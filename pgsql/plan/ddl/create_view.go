@@ -25,6 +25,9 @@ func (d *Planner) CreateView(s *ast.ViewStmt) *Change {
 	if s.Recursive {
 		return d.createRecursiveView(s)
 	}
+	if s.Query.Into != nil {
+		d.failf(-1, pgerr.FeatureNotSupported, "views must not contain SELECT INTO")
+	}
 	q := d.analyzer.Query(&analyze.Scope{}, s.Query)
 	if d.analyzer.WritesInWith > 0 {
 		d.failf(-1, pgerr.FeatureNotSupported, "views must not contain data-modifying statements in WITH")
