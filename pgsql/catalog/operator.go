@@ -33,8 +33,12 @@ func (x *Entity) Operator() *Operator {
 // Needs implements Definition.
 func (op *Operator) Needs() []Named {
 	return []Named{
-		{PgProcOID, op.Function}, {PgProcOID, op.Restrict}, {PgProcOID, op.Join},
-		{PgTypeOID, uint32(op.Operands[0])}, {PgTypeOID, uint32(op.Operands[1])}, {PgTypeOID, uint32(op.Result)},
+		{PgProcOID, op.Function},
+		{PgProcOID, op.Restrict},
+		{PgProcOID, op.Join},
+		{PgTypeOID, uint32(op.Operands[0])},
+		{PgTypeOID, uint32(op.Operands[1])},
+		{PgTypeOID, uint32(op.Result)},
 	}
 }
 
