@@ -75,17 +75,36 @@ func (s *Session) holdSlot(ctx context.Context, name string, wait bool) (release
 		return func() {}, nil
 	}
 	lock := database.SlotLock(name)
-	if got, err := s.client.HoldLock(ctx, lock, wait); err != nil {
+	if err := s.lockSlot(ctx, name, wait); err != nil {
 		return nil, err
-	} else if !got {
-		_, _ = s.db.Current(ctx) // to know who has it
-		return nil, errSlotActive(name, s.db.SlotUser(name))
 	}
 	return func() {
 		if !slices.Contains(s.temporarySlots, name) {
 			s.client.DropLock(lock)
 		}
 	}, nil
+}
+
+// lostUserLimit is how long a client waits for a slot whose user no node knows. The leader frees the slots of a dead node within a few
+// seconds. A consumer that has lost that node is back sooner, and many consumers give up at the first error.
+const lostUserLimit = 10 * time.Second
+
+func (s *Session) lockSlot(ctx context.Context, name string, wait bool) error {
+	for deadline := time.Now().Add(lostUserLimit); ; {
+		if got, err := s.client.HoldLock(ctx, database.SlotLock(name), wait); got || err != nil {
+			return err
+		}
+		_, _ = s.db.Current(ctx) // to know who has it
+		pid := s.db.SlotUser(name)
+		if time.Now().After(deadline) || slices.ContainsFunc(s.manager.backends(ctx), func(b backend) bool { return int64(b.PID) == pid }) {
+			return errSlotActive(name, pid)
+		}
+		select {
+		case <-time.After(lostUserLimit / 50):
+		case <-ctx.Done():
+			return txn.Failure(ctx, ctx.Err())
+		}
+	}
 }
 
 func errSlotActive(name string, pid int64) error {
