@@ -3,6 +3,7 @@ package replication
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"strings"
 	"testing"
@@ -21,6 +22,9 @@ type consumer struct {
 	*pgconn.PgConn
 	t   testing.TB
 	end pglogrepl.LSN // of the last transaction that it has read
+
+	changed   func(line string) // gets each changed row as replay takes it; or nil
+	relations map[uint32]*pglogrepl.RelationMessage
 }
 
 func newConsumer(t testing.TB, dsn string) *consumer {
@@ -53,8 +57,18 @@ func (c *consumer) transaction() (values []string, err error) {
 			return nil, err
 		}
 		switch m, err := pglogrepl.Parse(wal.WALData); m := m.(type) {
+		case *pglogrepl.RelationMessage:
+			if c.relations == nil {
+				c.relations = map[uint32]*pglogrepl.RelationMessage{}
+			}
+			c.relations[m.RelationID] = m
 		case *pglogrepl.InsertMessage:
 			values = append(values, string(m.Tuple.Columns[0].Data))
+			c.report("row", m.RelationID, m.Tuple)
+		case *pglogrepl.UpdateMessage:
+			c.report("row", m.RelationID, m.NewTuple)
+		case *pglogrepl.DeleteMessage:
+			c.report("gone", m.RelationID, m.OldTuple)
 		case *pglogrepl.CommitMessage:
 			c.end = m.TransactionEndLSN
 			return values, nil
@@ -62,6 +76,20 @@ func (c *consumer) transaction() (values []string, err error) {
 			return nil, err
 		}
 	}
+}
+
+func (c *consumer) report(word string, relation uint32, tuple *pglogrepl.TupleData) {
+	if c.changed == nil {
+		return
+	}
+	r, row := c.relations[relation], map[string]string{}
+	for i, column := range tuple.Columns {
+		if column.DataType == pglogrepl.TupleDataTypeText {
+			row[r.Columns[i].Name] = string(column.Data)
+		}
+	}
+	text, _ := json.Marshal(row) // Strings cannot fail.
+	c.changed(word + " " + r.RelationName + " " + string(text))
 }
 
 func (c *consumer) expect(want string) {
@@ -122,8 +150,7 @@ func TestSlotIsTheClusters(t *testing.T) {
 	first.expect("5")
 
 	c.Nodes[0].Kill()
-	harness.Await(t, "the slot is free", func() bool { return writer.MustQuery("SELECT active FROM pg_replication_slots") == "f" })
-	if err := second.start("s", after4); err != nil {
+	if err := second.start("s", after4); err != nil { // It waits until the slot is free.
 		t.Fatal(err)
 	}
 	if second.expect("5"); second.end != first.end {
