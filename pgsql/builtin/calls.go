@@ -104,6 +104,7 @@ func (f *Function) SpreadRow() {
 	for i := range f.outs() {
 		fields = append(fields, "row_field(v, "+strconv.Itoa(i)+")")
 	}
+	f.OneRow = true
 	// Only the arguments of a table-valued function can read the items before it.
 	f.SQL, f.Columns = "row_set((SELECT row_list("+strings.Join(fields, ", ")+") FROM (SELECT "+f.SQL+" AS v)))", numbered("m", f.outs())
 }

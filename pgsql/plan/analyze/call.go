@@ -57,9 +57,18 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 	}
 	if c.Fn.ReturnsSet {
 		a.called(c.Fn)
-		return a.populated(x, a.setCall(s, e, x))
+		return a.populated(x, nullIfStrict(x, a.setCall(s, e, x)))
 	}
 	return a.populated(x, x)
+}
+
+// nullIfStrict makes the row of a strict function NULL where an argument is the constant NULL. Its table has a row of NULLs then.
+func nullIfStrict(call, result tree.Expr) tree.Expr {
+	f, _ := call.(*tree.Call)
+	if row, ok := result.(*tree.Row); ok && f != nil && f.Fn.OneRow && f.Fn.Strict && slices.ContainsFunc(f.Args, tree.IsNull) {
+		row.Column = &tree.Const{Base: row.Base}
+	}
+	return result
 }
 
 // argsOrSpecial is callArgs, but analyzes the whole call where that is one of SQL/JSON or merge_action(). Their names are no key words: a
