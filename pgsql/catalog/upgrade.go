@@ -43,6 +43,10 @@ type ViewAnalysis struct {
 	Dependencies func(*Catalog, *Relation) []ViewDependency
 }
 
+// viewsRenewedSince is the syscat.Version from which on row types and views are recorded as they are now. Renewing a view twice would
+// make it depend on a whole table of which it uses one column.
+const viewsRenewedSince = 6
+
 // NeedsUpgrade tells whether a database says that it is of an older release.
 func NeedsUpgrade(query Query) bool {
 	state, err := readCatalogState(query)
@@ -76,9 +80,11 @@ func Upgrade(query Query, views ViewAnalysis) (*Upgrading, error) {
 		u.ops.addRows18()
 	}
 	edit := c.Edit()
-	edit.renumberRowTypes()
-	edit.collateViews(views.Collations)
-	edit.renewDependencies(views.Dependencies)
+	if state.systemVersion < viewsRenewedSince {
+		edit.renumberRowTypes()
+		edit.collateViews(views.Collations)
+		edit.renewDependencies(views.Dependencies)
+	}
 	u.ops.ops = append(u.ops.ops, edit.Operations()...) // these make the next version of the schema
 	u.ops.add(addUnversionedSQL, nil)
 	u.ops.add(setRelationVersionSQL, []types.Value{types.IntValue(SystemRelation)})
