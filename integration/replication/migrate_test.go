@@ -188,8 +188,8 @@ func TestMigrateSchema(t *testing.T) {
 
 // TestMigrateFrom18: the database gets the level of its source, with the definitions that need it, and goes back again.
 func TestMigrateFrom18(t *testing.T) {
-	t.Setenv("PATH", strings.TrimSpace(run(t, "../../scripts/postgres-bin.sh", "18"))+":"+os.Getenv("PATH")) // for pg_dump
 	m := newMover(t, "18", harness.Start(t, 1))
+	t.Setenv("PATH", run(t, "../../scripts/postgres-bin.sh", "18")+":"+os.Getenv("PATH")) // for pg_dump
 	psql(t, m.from, `CREATE EXTENSION btree_gist; CREATE ROLE keeper;
 		CREATE TABLE item (id uuid PRIMARY KEY DEFAULT uuidv7(), n int CONSTRAINT has_n NOT NULL, twice int GENERATED ALWAYS AS (2 * n), CHECK (n < 0) NOT ENFORCED);
 		CREATE TABLE price (item int, during daterange, cents int, PRIMARY KEY (item, during WITHOUT OVERLAPS)); GRANT MAINTAIN ON item TO keeper;

@@ -81,7 +81,7 @@ func describePublication(cat *catalog.Catalog, x *catalog.Entity, table, as *cat
 
 func describeColumns(cat *catalog.Catalog, r *catalog.Relation) *Relation {
 	d := &Relation{OID: r.OID, Schema: r.SchemaName, Name: r.Name, Partitioned: r.Key != nil, Identity: cmp.Or(r.ReplicaIdentity, 'd')}
-	identity, primary := cmp.Or(r.IdentityIndex(), &catalog.Index{}), cmp.Or(r.PrimaryKey(), &catalog.Constraint{})
+	identity, primary := cmp.Or(r.IdentityIndex(), &catalog.Index{}), cmp.Or(r.DeclaredPrimaryKey(), &catalog.Constraint{})
 	for _, c := range r.LiveColumns() {
 		declared, typmod := c.Type, c.Typmod
 		if c.Domain != 0 {

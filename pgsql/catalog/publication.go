@@ -85,7 +85,7 @@ func (c *Catalog) PublishedPart(publication *Entity, r *Relation) *Published {
 // IdentityIndex returns the index that tells the rows of a table apart for replication, or nil.
 func (r *Relation) IdentityIndex() *Index {
 	for _, i := range r.Indexes {
-		if r.ReplicaIdentity == 0 && i.Primary && !i.Deferrable || r.ReplicaIdentity == 'i' && i.Identifies {
+		if r.ReplicaIdentity == 0 && i.IsPrimary() && !i.Deferrable || r.ReplicaIdentity == 'i' && i.Identifies {
 			return i
 		}
 	}
