@@ -100,3 +100,37 @@ func BenchmarkSubscription(b *testing.B) {
 	psql(b, target, "ALTER SUBSCRIPTION s ENABLE")
 	b.ReportMetric(writing.Seconds()/catchUp().Seconds(), "times-as-fast-as-written")
 }
+
+// BenchmarkMemory has one node send a backlog that is a single transaction, with rows of 1 kB, and another apply it. It measures the peak
+// memory of both. The publisher is restarted after the write, so that only the sending counts.
+func BenchmarkMemory(b *testing.B) {
+	for _, megabytes := range []int{200, 800} {
+		b.Run(fmt.Sprint(megabytes, "MB"), func(b *testing.B) {
+			publisher, subscriber := harness.Start(b, 1).Nodes[0], harness.Start(b, 1).Nodes[0]
+			const table = "CREATE TABLE t (id int PRIMARY KEY, v text)"
+			psql(b, publisher.DSN(), table, "CREATE PUBLICATION p FOR TABLE t")
+			psql(b, subscriber.DSN(), table, "CREATE SUBSCRIPTION s CONNECTION '"+publisher.DSN()+"' PUBLICATION p WITH (enabled = false, copy_data = false)")
+			psql(b, publisher.DSN(), fmt.Sprintf("INSERT INTO t SELECT i, repeat(md5(i::text), 31) FROM generate_series(1, %d) i", 1000*megabytes))
+			publisher.Stop()
+			publisher.Start()
+			publisher.WaitReady()
+			subscriber.MustQuery("ALTER SUBSCRIPTION s ENABLE")
+			for deadline := time.Now().Add(10 * time.Minute); subscriber.MustQuery("SELECT EXISTS (TABLE t)") != "t"; time.Sleep(time.Second) {
+				if time.Now().After(deadline) {
+					b.Fatal(subscriber.MustQuery("SELECT * FROM polyreme_subscriptions()"))
+				}
+			}
+			b.ReportMetric(peakMegabytes(b, publisher), "MB-publisher")
+			b.ReportMetric(peakMegabytes(b, subscriber), "MB-subscriber")
+		})
+	}
+}
+
+func peakMegabytes(b *testing.B, n *harness.Node) float64 {
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.PID()))
+	if err != nil {
+		b.Fatal(err)
+	}
+	kilobytes, _ := strconv.ParseFloat(string(regexp.MustCompile(`VmHWM:\s*(\d+)`).FindSubmatch(status)[1]), 64)
+	return kilobytes / 1024
+}
