@@ -13,3 +13,4 @@ CREATE INDEX source_pkey ON source (b);
 CREATE VIEW v AS SELECT 1 INTO other;
 SELECT rank(3) WITHIN GROUP (ORDER BY b) FROM source;
 SELECT pg_stat_get_subscription_stats(NULL), (pg_stat_get_subscription_stats(NULL)).subid, pg_identify_object(NULL, 0, 0) IS NULL;
+DROP TABLE made, source;
