@@ -36,6 +36,16 @@ func Binary(t testing.TB) string {
 	if path := os.Getenv("POLYREME_BINARY"); path != "" {
 		return path
 	}
+	path := filepath.Join(root(t), "bin", "polyreme")
+	if _, err := os.Stat(path); err != nil {
+		t.Fatalf("no binary at %s: run make build first", path)
+	}
+	return path
+}
+
+// root returns the directory of the module.
+func root(t testing.TB) string {
+	t.Helper()
 	dir, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)
@@ -45,11 +55,7 @@ func Binary(t testing.TB) string {
 			break
 		}
 	}
-	path := filepath.Join(dir, "bin", "polyreme")
-	if _, err := os.Stat(path); err != nil {
-		t.Fatalf("no binary at %s: run make build first", path)
-	}
-	return path
+	return dir
 }
 
 // Node is one process with its data directory and addresses.
@@ -110,11 +116,11 @@ func Prepare(t testing.TB, n int) *Cluster {
 	return c
 }
 
-// Add starts one more node, which joins the first.
-func (c *Cluster) Add() *Node {
+// Add starts one more node, which joins the first. args are further flags.
+func (c *Cluster) Add(args ...string) *Node {
 	c.t.Helper()
 	n := NewNode(c.t, fmt.Sprintf("n%d", len(c.Nodes)+1))
-	n.Program = c.program
+	n.Program, n.Args = c.program, args
 	if len(c.Nodes) > 0 {
 		n.Join = c.Nodes[0].Peer
 	}
@@ -418,3 +424,18 @@ func Run(t testing.TB, env []string, name string, args ...string) (string, error
 
 // PID returns the process id of the node.
 func (n *Node) PID() int { return n.cmd.Process.Pid }
+
+// Memory returns a figure of the process's status in bytes: VmRSS is its resident memory, and VmHWM the peak of that.
+func (n *Node) Memory(figure string) int64 {
+	n.t.Helper()
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.PID()))
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	_, rest, _ := strings.Cut(string(status), figure+":")
+	var kilobytes int64
+	if _, err := fmt.Sscan(rest, &kilobytes); err != nil {
+		n.t.Fatal(err)
+	}
+	return kilobytes << 10
+}

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -12,7 +13,7 @@ import (
 // settings are further lines of its configuration.
 func StartPostgres(t testing.TB, version string, settings ...string) string {
 	t.Helper()
-	cmd := exec.Command("../../scripts/with-postgres.sh", "sh", "-c", `echo "$POLYREME_ORACLE"; cat`)
+	cmd := exec.Command(filepath.Join(root(t), "scripts", "with-postgres.sh"), "sh", "-c", `echo "$POLYREME_ORACLE"; cat`)
 	cmd.Env, cmd.Stderr = append(os.Environ(), "PG_VERSION="+version, "PG_SETTINGS="+strings.Join(settings, "\n")), os.Stderr
 	stdin, err := cmd.StdinPipe() // the server stops when it is closed, also by the death of the test
 	if err != nil {
@@ -39,7 +40,7 @@ func StartPostgres(t testing.TB, version string, settings ...string) string {
 // PostgresBin returns the directory with the programs of a major version of PostgreSQL.
 func PostgresBin(t testing.TB, version string) string {
 	t.Helper()
-	out, err := Run(t, nil, "../../scripts/postgres-bin.sh", version)
+	out, err := Run(t, nil, filepath.Join(root(t), "scripts", "postgres-bin.sh"), version)
 	if err != nil {
 		t.Fatal(out)
 	}

@@ -1,7 +1,6 @@
 package regress
 
 import (
-	"cmp"
 	"flag"
 	"fmt"
 	"maps"
@@ -25,11 +24,11 @@ var (
 // TestRegress replays the suite. Each file has a node of its own, which begins as a copy of the one that has run the setup.
 func TestRegress(t *testing.T) {
 	dsn := golden.NeedsOracle(t)
-	s, err := openSuite()
+	s, err := openSuite(harness.SuiteDir(t))
 	if err != nil {
 		t.Fatalf("no regression suite; scripts/pg-regress-sources.sh fetches it: %v", err)
 	}
-	oracle, err := newOracle(dsn, filepath.Join(harness.PostgresBin(t, cmp.Or(later, "15")), "psql"), s)
+	oracle, err := newOracle(dsn, filepath.Join(harness.PostgresBin(t, harness.SuiteVersion), "psql"), s)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +42,7 @@ func TestRegress(t *testing.T) {
 	}
 	var mu sync.Mutex // guards r
 	node := harness.NewNode(t, "n1")
-	node.Args = []string{"--postgres-version", cmp.Or(later, "15")}
+	node.Args = []string{"--postgres-version", harness.SuiteVersion}
 	node.Start()
 	node.WaitReady()
 	node.MustQuery("CREATE DATABASE " + database)
@@ -244,7 +243,7 @@ func (r *replayed) judge(o *outcome, e Exchange, got Answer) {
 	}
 }
 
-var scoreFile = "testdata/score" + later + ".txt"
+var scoreFile = "testdata/score" + strings.TrimPrefix(harness.SuiteVersion, "15") + ".txt"
 
 // A score is what a file has reached.
 type score struct{ same, different, sqlite int }

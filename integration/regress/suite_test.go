@@ -20,22 +20,7 @@ type suite struct {
 
 var scheduleNeeds = regexp.MustCompile(`^# (\w+) depends on (\w+(?:, \w+)*)`)
 
-// later is the major version of PostgreSQL whose suite is replayed, at that level. It is "" for 15.
-var later = strings.TrimPrefix(os.Getenv("PG_VERSION"), "15")
-
-func cacheDir() (string, error) {
-	if dir := os.Getenv("POLYREME_PG_REGRESS_DIR"); dir != "" {
-		return filepath.Join(dir, later), nil
-	}
-	cache, err := os.UserCacheDir()
-	return filepath.Join(cache, "polyreme", "pg-regress", later), err
-}
-
-func openSuite() (*suite, error) {
-	dir, err := cacheDir()
-	if err != nil {
-		return nil, err
-	}
+func openSuite(dir string) (*suite, error) {
 	schedule, err := os.ReadFile(filepath.Join(dir, "parallel_schedule"))
 	if err != nil {
 		return nil, err

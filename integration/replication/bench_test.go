@@ -120,17 +120,8 @@ func BenchmarkMemory(b *testing.B) {
 					b.Fatal(subscriber.MustQuery("SELECT * FROM polyreme_subscriptions()"))
 				}
 			}
-			b.ReportMetric(peakMegabytes(b, publisher), "MB-publisher")
-			b.ReportMetric(peakMegabytes(b, subscriber), "MB-subscriber")
+			b.ReportMetric(float64(publisher.Memory("VmHWM")>>20), "MB-publisher")
+			b.ReportMetric(float64(subscriber.Memory("VmHWM")>>20), "MB-subscriber")
 		})
 	}
-}
-
-func peakMegabytes(b *testing.B, n *harness.Node) float64 {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.PID()))
-	if err != nil {
-		b.Fatal(err)
-	}
-	kilobytes, _ := strconv.ParseFloat(string(regexp.MustCompile(`VmHWM:\s*(\d+)`).FindSubmatch(status)[1]), 64)
-	return kilobytes / 1024
 }

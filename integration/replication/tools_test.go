@@ -1,11 +1,8 @@
 package replication
 
 import (
-	"context"
 	"encoding/json"
-	"io"
 	"maps"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -35,35 +32,7 @@ func startScript(t *testing.T, name string, args ...string) (output func() strin
 
 // balancer returns the DSN of a load balancer, which gives each connection to the first node that takes it.
 func balancer(t *testing.T, c *harness.Cluster) string {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var running sync.WaitGroup
-	t.Cleanup(func() {
-		listener.Close()
-		running.Wait()
-	})
-	pass := func(to, from net.Conn) {
-		defer context.AfterFunc(t.Context(), func() { from.Close() })()
-		io.Copy(to, from)
-		to.Close()
-	}
-	running.Go(func() {
-		for client, err := listener.Accept(); err == nil; client, err = listener.Accept() {
-			var node net.Conn
-			for i := 0; node == nil && i < len(c.Nodes); i++ {
-				node, _ = net.DialTimeout("tcp", c.Nodes[i].SQL, time.Second)
-			}
-			if node == nil {
-				client.Close()
-				continue
-			}
-			running.Go(func() { pass(node, client) })
-			running.Go(func() { pass(client, node) })
-		}
-	})
-	return "postgres://postgres@" + listener.Addr().String() + "/postgres?sslmode=disable"
+	return "postgres://postgres@" + harness.Proxy(t, func(int) []*harness.Node { return c.Nodes }).String() + "/postgres?sslmode=disable"
 }
 
 // fillBench gives the tables of pgbench their rows, with a tenth of the accounts.

@@ -56,7 +56,7 @@ func TestLongStatements(t *testing.T) {
 				t.Errorf("got %.200s, %v, want %s", got, err, test.want)
 			}
 			sent := int64(len(test.sql) + len(test.parameter))
-			if more := memory(t, n, "VmHWM:") - before; more > test.times*sent {
+			if more := n.Memory("VmHWM") - before; more > test.times*sent {
 				t.Errorf("the node took %d MB more for %d MB, want at most %d times as much", more/1_000_000, sent/1_000_000, test.times)
 			}
 		})

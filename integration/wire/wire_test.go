@@ -2,12 +2,9 @@ package wire_test
 
 import (
 	"encoding/binary"
-	"fmt"
 	"io"
 	"math/rand/v2"
 	"net"
-	"os"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -46,22 +43,7 @@ func alive(t *testing.T, n *harness.Node) {
 // rss returns the resident memory of the node, in bytes.
 func rss(t *testing.T, n *harness.Node) int64 {
 	t.Helper()
-	return memory(t, n, "VmRSS:")
-}
-
-// memory returns a figure of the process's status in bytes.
-func memory(t *testing.T, n *harness.Node, name string) int64 {
-	t.Helper()
-	data, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.PID()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, rest, _ := strings.Cut(string(data), name)
-	kB, err := strconv.ParseInt(strings.Fields(rest)[0], 10, 64)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return kB << 10
+	return n.Memory("VmRSS")
 }
 
 func length(n int) []byte { return binary.BigEndian.AppendUint32(nil, uint32(n)) }

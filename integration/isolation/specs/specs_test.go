@@ -26,8 +26,6 @@ var (
 )
 
 const (
-	tester = "/usr/lib/postgresql/15/lib/pgxs/src/test/isolation/isolationtester"
-
 	// database has the name that PostgreSQL's own runs give it, which one spec relies on.
 	database = "isolation_regression"
 
@@ -39,14 +37,20 @@ const (
 )
 
 func TestSpecs(t *testing.T) {
-	dir := suiteDir(t)
+	dir := filepath.Join(harness.SuiteDir(t), "isolation")
+	tester := filepath.Join(harness.PostgresBin(t, harness.SuiteVersion), "../lib/pgxs/src/test/isolation/isolationtester")
 	files, err := filepath.Glob(filepath.Join(dir, "specs", "*.spec"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no isolation suite in %s: run make setup", dir)
 	}
 	reasons := differences(t)
-	cluster := harness.Start(t, 3)
-	address := roundRobin(t, cluster.Nodes)
+	cluster := harness.Prepare(t, 0)
+	for range 3 {
+		cluster.Add("--postgres-version", harness.SuiteVersion)
+	}
+	cluster.WaitVoters(3)
+	// isolationtester knows only one address for all its sessions.
+	address := harness.Proxy(t, func(n int) []*harness.Node { return cluster.Nodes[n%3:][:1] })
 	var ran, passed [2]int // without SERIALIZABLE, and with it
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".spec")
@@ -59,7 +63,7 @@ func TestSpecs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			spec := read(t, file)
 			cluster.Nodes[0].MustQuery("CREATE DATABASE " + database)
-			got := run(t, spec, address)
+			got := run(t, tester, spec, address)
 			cluster.Nodes[0].MustQuery("DROP DATABASE " + database + " WITH (FORCE)")
 			kind := 0
 			if strings.Contains(strings.ToUpper(spec), "SERIALIZABLE") {
@@ -69,7 +73,7 @@ func TestSpecs(t *testing.T) {
 			if slices.ContainsFunc(expected, func(want string) bool { return slices.Equal(sortRows(want), sortRows(got)) }) {
 				passed[kind]++
 				if listed {
-					t.Errorf("it passes: take it out of testdata/differences.txt (%s)", reason)
+					t.Errorf("it passes: take it out of %s (%s)", differencesFile, reason)
 				}
 				return
 			}
@@ -82,18 +86,6 @@ func TestSpecs(t *testing.T) {
 	t.Logf("passed: %d of %d specs that do not name SERIALIZABLE, %d of %d that do", passed[0], ran[0], passed[1], ran[1])
 }
 
-// suiteDir is where scripts/pg-regress-sources.sh puts the suite.
-func suiteDir(t *testing.T) string {
-	if dir := os.Getenv("POLYREME_PG_REGRESS_DIR"); dir != "" {
-		return filepath.Join(dir, "isolation")
-	}
-	cache, err := os.UserCacheDir()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return filepath.Join(cache, "polyreme", "pg-regress", "isolation")
-}
-
 func read(t *testing.T, file string) string {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -102,12 +94,14 @@ func read(t *testing.T, file string) string {
 	return string(text)
 }
 
+var differencesFile = "testdata/differences" + strings.TrimPrefix(harness.SuiteVersion, "15") + ".txt"
+
 // differences returns the reason for each spec that is known to differ. In the file a line with the
 // names of specs is followed by indented lines with their reason.
 func differences(t *testing.T) map[string]string {
 	reasons := map[string]string{}
 	var names []string
-	for line := range strings.Lines(read(t, "testdata/differences.txt")) {
+	for line := range strings.Lines(read(t, differencesFile)) {
 		switch {
 		case strings.HasPrefix(line, "#"):
 		case strings.HasPrefix(line, " "):
@@ -132,7 +126,7 @@ func expectedOutputs(t *testing.T, dir, name string) []string {
 }
 
 // run returns what isolationtester prints for a spec. If it gives up, its output says so.
-func run(t *testing.T, spec string, address *net.TCPAddr) string {
+func run(t *testing.T, tester, spec string, address *net.TCPAddr) string {
 	ctx, cancel := context.WithTimeout(t.Context(), specLimit)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, tester, fmt.Sprintf("host=%s port=%d user=postgres dbname=%s sslmode=disable", address.IP, address.Port, database))
