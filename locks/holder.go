@@ -15,6 +15,7 @@ import (
 type Holder struct {
 	client *Client
 	pid    uint32
+	budget int // of Crowded
 
 	id       uint64            // as an Owner; 0 between transactions
 	list     []Item            // what it holds, in the order of the grants
@@ -40,7 +41,13 @@ const (
 )
 
 // NewHolder returns the Holder of the session with a PID.
-func (c *Client) NewHolder(pid uint32) *Holder { return &Holder{client: c, pid: pid} }
+func (c *Client) NewHolder(pid uint32) *Holder { return &Holder{client: c, pid: pid, budget: 8 * RowsMax} }
+
+// Crowded tells whether the Holder has so many locks that it should take no more of single rows: each takes memory here and on the leader.
+func (h *Holder) Crowded() bool { return len(h.list) > h.budget }
+
+// SetBudget says with how many locks the Holder is Crowded.
+func (h *Holder) SetBudget(locks int) { h.budget = locks }
 
 // Items returns what it holds, in the order of the grants. The caller must not change it.
 func (h *Holder) Items() []Item { return h.list }

@@ -51,6 +51,7 @@ func (m *Manager) openApplier(ctx context.Context, database string, role *catalo
 	a.session = s.(*Session)
 	a.session.defaults = a.session.defaults.Applying()
 	a.session.client.Use(a.session.defaults, a.session.defaults)
+	a.session.client.LockAsOneStatement() // One statement of the publisher comes as a statement for each row.
 	a.session.rests()
 	return a, nil
 }

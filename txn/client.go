@@ -162,6 +162,9 @@ func NewClient(node *Node, host Host, pid uint32, state *settings.State, listene
 	return c
 }
 
+// LockAsOneStatement has each transaction of the client lock only as many single rows as one statement may.
+func (c *Client) LockAsOneStatement() { c.locks.SetBudget(locks.RowsMax) }
+
 // Close releases everything. An open transaction is rolled back.
 func (c *Client) Close() {
 	if c.tx != nil {

@@ -107,6 +107,20 @@ func TestChanges(t *testing.T) {
 	}
 }
 
+// TestLargeTransaction: the worker stops to lock single rows where one statement would, so that its memory is bounded.
+func TestLargeTransaction(t *testing.T) {
+	withPair(t, "CREATE TABLE t (id int PRIMARY KEY, v int)", func(p *pair) {
+		p.run(p.here, `CREATE TABLE seen (locks bigint);
+			CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO public.seen SELECT count(*) FROM pg_locks; RETURN NULL; END';
+			CREATE TRIGGER note AFTER DELETE ON t FOR EACH ROW EXECUTE FUNCTION note(); ALTER TABLE t ENABLE REPLICA TRIGGER note`, subscribe)
+		p.run(p.there, "INSERT INTO t SELECT i, 0 FROM generate_series(1, 100) i")
+		p.expectEqual("t")
+		p.run(p.there, "BEGIN; INSERT INTO t SELECT i, 0 FROM generate_series(101, 36000) i; UPDATE t SET v = 1 WHERE id % 50 = 0; DELETE FROM t WHERE id = 7; COMMIT")
+		p.expectEqual("t")
+		p.expect("SELECT locks < 33000 FROM seen", "t")
+	})
+}
+
 // TestTriggersAndRules: only row triggers that are enabled for replicas fire, and columns that the publisher lacks get their defaults.
 func TestTriggersAndRules(t *testing.T) {
 	withPair(t, "CREATE TABLE t (id int PRIMARY KEY, v int)", func(p *pair) {

@@ -12,10 +12,9 @@ import (
 //
 // Locks take memory, on the client's node and on the leader. So after locks.RowsMax single rows a query locks ranges of rowids
 // around the rows that it finds. Other locks of a statement whose changes come in parts, such as those of keys, give way to the lock of
-// all rows of their relation. A transaction that holds heldMax locks does both for any number.
+// all rows of their relation. A transaction whose Holder is Crowded does both for any number.
 
 const (
-	heldMax = 8 * locks.RowsMax
 	// The rows of one request are split into up to rangesEach ranges, or into one if the transaction holds a quarter of rangesMax.
 	// With rangesMax it locks all rows.
 	rangesEach = 8
@@ -43,12 +42,12 @@ func (f *Finder) begin() {
 }
 
 // Crowded tells whether the transaction has so many locks that Items leaves out those which it holds.
-func (f *Finder) Crowded() bool { return f.Holder != nil && len(f.Holder.Items()) > heldMax }
+func (f *Finder) Crowded() bool { return f.Holder != nil && f.Holder.Crowded() }
 
 // Condensed returns the locks of some rows, or fewer that include them if the transaction holds too many for more single ones, or the query
 // has locked too many earlier. Without byRanges these are the locks of all rows of their tables.
 func Condensed(held *locks.Holder, earlier int, rows []locks.Item, byRanges bool) []locks.Item {
-	if len(held.Items()) <= heldMax && earlier < locks.RowsMax {
+	if !held.Crowded() && earlier < locks.RowsMax {
 		return rows
 	}
 	var tables, all []locks.Item
