@@ -24,7 +24,7 @@ func (x *executor) other(op *raftlog.Operation) error {
 		x.unchecked = true
 		return x.conn.SetForeignKeys(false)
 	case raftlog.OpCheck:
-		x.unchecked = x.vacated
+		x.unchecked, x.replica = x.vacated, false
 		return x.conn.SetForeignKeys(!x.vacated)
 	case raftlog.OpSet:
 		return x.changeSettings(op.Params)
@@ -125,7 +125,7 @@ func (x *executor) enforce() error {
 	if !x.unchecked {
 		return nil
 	}
-	x.unchecked, x.vacated = false, false
+	x.unchecked, x.vacated, x.replica = false, false, false
 	return x.conn.SetForeignKeys(true)
 }
 
@@ -178,6 +178,20 @@ func stillViolated(conn *sqlite.Conn, waits func(oid uint32) bool) (*pgerr.Error
 // errDeferred is the raw error of a deferred foreign key.
 var errDeferred = &pgerr.Error{
 	Code: pgerr.ForeignKeyViolation, Message: foreignKeyText, Schema: RawSchema,
+}
+
+// ActAsReplica says whether the following operations run without foreign keys. SQLite prepares all statements again after
+// each switch, so the workspace stays in one mode until it is told the other.
+func (w *Workspace) ActAsReplica(replica bool) error {
+	x := &w.view.executor
+	switch {
+	case replica == x.replica:
+		return nil
+	case replica:
+		x.replica = true
+		return x.other(&raftlog.Operation{Kind: raftlog.OpUncheck})
+	}
+	return x.other(&raftlog.Operation{Kind: raftlog.OpCheck})
 }
 
 // CheckAtOnce undoes OpDefer.

@@ -26,6 +26,7 @@ type executor struct {
 	preparing  bool                // an operation's own text is being prepared
 	unchecked  bool                // foreign keys are switched off
 	vacated    bool                // and stay so
+	replica    bool                // Workspace.ActAsReplica has switched them off
 	deferring  bool                // foreign keys are checked at the end
 	unlinks    bool                // the pages of dropped tables are freed later, which no older release would do
 	staged     []types.Value       // reused by stageExec

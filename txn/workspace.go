@@ -1,7 +1,6 @@
 package txn
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -291,14 +290,8 @@ func (t *Transaction) stateCatalog() (cat *catalog.Catalog, err error) {
 // eachOf gives do the operations of a step as they run: with their rows from files, and without foreign keys where
 // session_replication_role says so.
 func (t *Transaction) eachOf(st *script.Step, operations source, do func(*raftlog.Operation) error) error {
-	if st.KeysOff() {
-		if err := do(&raftlog.Operation{Kind: raftlog.OpUncheck}); err != nil {
-			return err
-		}
-	}
-	err := operations(func(op *raftlog.Operation) error { return t.unlist(op, do) })
-	if !st.KeysOff() || t.space == nil {
+	if err := t.space.ActAsReplica(st.KeysOff()); err != nil {
 		return err
 	}
-	return cmp.Or(err, do(&raftlog.Operation{Kind: raftlog.OpCheck}))
+	return operations(func(op *raftlog.Operation) error { return t.unlist(op, do) })
 }
