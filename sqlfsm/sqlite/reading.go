@@ -62,6 +62,9 @@ func (c *Conn) MissingIndexes(indexes []*storage.Tree) (names []string, err erro
 // Open implements storage.Snapshot.
 func (r *Reading) Open(tree *storage.Tree, use storage.Use) (storage.Cursor, error) {
 	c := r.conn
+	if err := c.ensureSchema(); err != nil {
+		return nil, err
+	}
 	k := &treeCursor{conn: c, tree: tree, use: use, copies: c.overlay != nil}
 	if tree.Keys == nil {
 		if k.table = c.tableNamed(tree.Name); k.table == nil || k.table.Ftnum == 0 {
@@ -137,6 +140,19 @@ func (c *Conn) storePendingKeys(root uint32) error {
 		}
 	}
 	return p.err
+}
+
+// ensureSchema has SQLite parse the schema if it has forgotten it. That happens in the middle of a query when a function rolls back to
+// a savepoint, and any change of a schema has come before, even of the temporary one.
+func (c *Conn) ensureSchema() error {
+	if c.schema.parsed().FschemaFlags&lib.DB_SchemaLoaded != 0 {
+		return nil
+	}
+	s, _, err := c.compile(pinSQL, 0)
+	if err == nil {
+		s.finalize()
+	}
+	return err
 }
 
 // lookUp finds a name in the parsed schema by one of SQLite's functions, and returns 0 where it is not there.
