@@ -154,6 +154,7 @@ func stillViolated(conn *sqlite.Conn, waits func(oid uint32) bool) (*pgerr.Error
 		return nil, err
 	}
 	all := true
+	oldestFirst(keys)
 	for i := range keys {
 		if waits != nil && waits(keys[i].oid()) {
 			all = false

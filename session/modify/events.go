@@ -25,9 +25,10 @@ func isAfterRow(t plan.RowTrigger) bool {
 	return t.Type.Has(catalog.ForEachRow) && !t.Type.Has(catalog.Before|catalog.InsteadOf)
 }
 
-// isFollowed tells whether something follows from each row of a change, even if no foreign key misses a row afterwards.
+// isFollowed tells whether something follows from each row of a change, even if no foreign key misses a row afterwards. The rows of a
+// MERGE count as such, so that those of its clauses keep their order.
 func isFollowed(c *plan.RowChange) bool {
-	return len(c.Exclusions) > 0 || c.Members != nil && len(c.Keys) > 0 || slices.ContainsFunc(c.Triggers, isAfterRow) ||
+	return len(c.Exclusions) > 0 || (c.Members != nil || c.Merges) && len(c.Keys) > 0 || slices.ContainsFunc(c.Triggers, isAfterRow) ||
 		slices.ContainsFunc(c.Keys, func(k plan.Reference) bool { return k.Asserted || k.Always || k.Action != nil || k.Ruled != nil })
 }
 

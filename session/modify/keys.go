@@ -161,7 +161,9 @@ func (r *run) check(k *plan.Reference, e event, asserted *assertions) error {
 		violation := func(e event, _ []types.Value) error { return r.dangling(k, e) }
 		return r.cover(asserted, assertion{constraint: k.Constraint, query: k.Dangles, mayWait: !k.Restricts, key: k, violation: violation}, e)
 	case r.mayFail(k):
-		return r.checkKey(k, e)
+		if err := r.checkKey(k, e); err != nil {
+			return cmp.Or(r.assert(*asserted), err) // the checks that have gathered come before this one
+		}
 	}
 	return nil
 }

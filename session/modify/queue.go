@@ -36,6 +36,7 @@ func (r *run) hold(e event) error {
 	if n := len(r.waiting); n == 0 || r.waiting[n-1].RowChange != e.RowChange {
 		r.unwritten.Add(e.Relation.OID)
 	}
+	e.order = len(r.waiting)
 	r.waiting, r.bytes = append(r.waiting, e), r.bytes+types.Footprint(e.frame)
 	if r.bytes > r.tx.Settings().WorkspaceBytes/togetherShare || e.Upsert != plan.NoPart && len(r.waiting) >= upsertsMax {
 		return r.flush()
@@ -47,15 +48,21 @@ func (r *run) hold(e event) error {
 func (r *run) flush() error {
 	waiting := r.waiting
 	r.waiting, r.bytes = nil, 0
-	if tables := r.unwritten.Take(); len(tables) > 1 {
+	if tables := r.unwritten.Take(); r.failure != nil {
+		return r.failure
+	} else if len(tables) > 1 {
 		slices.SortStableFunc(waiting, func(a, b event) int { return cmp.Compare(tables[a.Relation.OID], tables[b.Relation.OID]) })
 	}
-	for len(waiting) > 0 && r.failure == nil {
+	for len(waiting) > 0 && (r.failure == nil || strings.HasPrefix(pgerr.Code(r.failure), "23")) {
 		n := 1
 		for n < len(waiting) && waiting[n].RowChange == waiting[0].RowChange {
 			n++
 		}
-		r.failure, waiting = r.writeAll(waiting[:n]), waiting[n:]
+		err, some := r.writeAll(waiting[:n]), waiting[:n]
+		if waiting = waiting[n:]; err != nil { // An earlier row of another table may violate a constraint, too, and is told then.
+			failed := some[min(max(pgerr.From(err).Row, 1), n)-1].order
+			r.failure, waiting = err, slices.DeleteFunc(waiting, func(e event) bool { return e.order > failed })
+		}
 	}
 	return r.failure
 }

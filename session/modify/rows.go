@@ -42,6 +42,7 @@ type event struct {
 	frame frame
 	named *event    // the same as the table sees it that the statement names, where that has descendants
 	turn  exec.Turn // until the row is written
+	order int       // among the rows that wait with it
 	line  int       // of COPY
 	moved bool      // the row has gone to another partition
 	left  place     // where such a row was

@@ -67,9 +67,17 @@ func (r *run) Begin(actions []exec.Action) (err error) {
 	return nil
 }
 
+// hasStatementTriggers tells whether the table of a change has triggers for such statements at a time. As in PostgreSQL, one with
+// UPDATE OF counts whatever the columns are: the first change of a statement decides about BEFORE, and the last about AFTER.
+func hasStatementTriggers(c *plan.RowChange, timing catalog.TriggerType) bool {
+	return slices.ContainsFunc(c.Relation.Triggers, func(t *catalog.Trigger) bool {
+		return t.Type.Has(c.Event) && t.Type&(catalog.ForEachRow|catalog.Before) == timing
+	})
+}
+
 // begin fires those of a change, unless its statement has begun.
 func (r *run) begin(c *plan.RowChange) error {
-	if len(c.Triggers) == 0 {
+	if !hasStatementTriggers(c, catalog.Before) {
 		return nil
 	}
 	s := r.statement(c)
@@ -102,7 +110,7 @@ func (r *run) End(actions []exec.Action) error {
 
 // end notes that a change has had its last row.
 func (r *run) end(c *plan.RowChange) {
-	if len(c.Triggers) > 0 && !slices.Contains(r.ended, c) {
+	if hasStatementTriggers(c, 0) && !slices.Contains(r.ended, c) {
 		r.ended = append(r.ended, c)
 	}
 }
