@@ -9,16 +9,17 @@ import (
 
 // Aggregates that schemas declare
 //
-// Such an aggregate is a state and functions that change it. SQLite's aggregate fold is given these as the texts of
-// queries, which it runs on its own connection: so a function may be built in, in SQL or in PL/pgSQL, and means what it
-// means in any statement. Its arguments are
+// Such an aggregate is a state and functions that change it. The planner compiles the calls of these and gives them to FoldOf,
+// so a function may be built in, in SQL or in PL/pgSQL, and means what it means in any statement. The arguments of fold are
 //
 //	flags      FoldFlags
-//	step       the query for the next state, of the state (?1) and the arguments of a row (?2 …)
+//	step       the formula for the next state, of the state and the arguments of a row
 //	inverse    the same for the state without that row, or NULL
 //	same       for DISTINCT, else NULL: whether the arguments of two rows, one after the other, are equal
 //	start      the first state
 //	…          the arguments of the row
+//
+// In an entry of a released format each formula is the text of a query with parameters, which SQLite runs.
 //
 // Its value is the last state in a list, NULL without rows. fold_result makes the result of that.
 // https://www.postgresql.org/docs/15/xaggr.html
@@ -47,6 +48,25 @@ const (
 	foldStart
 	foldRow
 )
+
+// Formula computes a value of some arguments. The value's bytes belong to the caller.
+type Formula func(e *Env, args []types.Value) (types.Value, error)
+
+// FoldOf returns Fold with its three formulas, of which the last two may be nil. It does not look at their places among its arguments.
+func FoldOf(step, inverse, same Formula) *AggregateRoutine {
+	routine := *AggregateNamed(Fold.Name)
+	routine.make = func() Aggregate { return &fold{step: step, inverse: inverse, same: same} }
+	return &routine
+}
+
+// formulaOfText returns one that an entry has as a query, or nil for NULL.
+func formulaOfText(text types.Value) Formula {
+	if text.IsNull() {
+		return nil
+	}
+	sql := string(text.Bytes)
+	return func(e *Env, args []types.Value) (types.Value, error) { return e.compute(sql, args[0], args[1:]) }
+}
 
 // DeclareAggregate completes an aggregate that a schema declares. Nothing calls it: Fold takes its place.
 func (f *Function) DeclareAggregate() { f.Language, f.Aggregate, f.SQL = 'i', 'n', Fold.SQL }
@@ -84,7 +104,8 @@ func (e *Env) compute(sql string, first types.Value, rest []types.Value) (types.
 // fold is the state of Fold.
 type fold struct {
 	flags               FoldFlags
-	step, inverse, same string
+	step, inverse, same Formula
+	begun bool
 	start               types.Value
 
 	state types.Value
@@ -98,9 +119,12 @@ type fold struct {
 }
 
 func (f *fold) Step(e *Env, a []types.Value) error {
-	if f.step == "" {
-		f.flags, f.start = FoldFlags(a[foldFlags].Int64()), a[foldStart].Clone()
-		f.step, f.inverse, f.same, f.state = string(a[foldStep].Bytes), string(a[foldInverse].Bytes), string(a[foldSame].Bytes), f.start
+	if f.step == nil {
+		f.step, f.inverse, f.same = formulaOfText(a[foldStep]), formulaOfText(a[foldInverse]), formulaOfText(a[foldSame])
+	}
+	if !f.begun {
+		f.flags, f.start, f.begun = FoldFlags(a[foldFlags].Int64()), a[foldStart].Clone(), true
+		f.state = f.start
 	}
 	row := make([]types.Value, len(a)-foldRow)
 	for i := range row {
@@ -110,9 +134,9 @@ func (f *fold) Step(e *Env, a []types.Value) error {
 		f.rows, f.size = append(f.rows, row), f.size+int(types.Footprint(row))
 		return keptRows(f.size)
 	}
-	if last := f.last; f.same != "" {
+	if last := f.last; f.same != nil {
 		if f.last = row; last != nil {
-			if same, err := e.compute(f.same, last[0], slices.Concat(last[1:], row)); err != nil || same.Bool() {
+			if same, err := f.same(e, slices.Concat(last, row)); err != nil || same.Bool() {
 				return err
 			}
 		}
@@ -130,10 +154,14 @@ func (f *fold) advance(e *Env, row []types.Value) (err error) {
 		f.state = row[0]
 		return nil
 	}
-	if f.state, err = e.compute(f.step, f.state, row); err == nil && f.state.IsNull() && f.inverse != "" {
+	if f.state, err = f.step(e, f.withState(row)); err == nil && f.state.IsNull() && f.inverse != nil {
 		return pgerr.New(pgerr.NullValueNotAllowed, "moving-aggregate transition function must not return null")
 	}
 	return err
+}
+
+func (f *fold) withState(row []types.Value) []types.Value {
+	return append([]types.Value{f.state}, row...)
 }
 
 func (f *fold) Inverse(*Env, []types.Value) error {
@@ -144,7 +172,7 @@ func (f *fold) Inverse(*Env, []types.Value) error {
 // retreat takes the rows that have left the frame out of the state. It tells whether that could be done.
 // (advance_windowaggregate_base)
 func (f *fold) retreat(e *Env) (done bool, err error) {
-	if f.inverse == "" || f.gone >= f.taken {
+	if f.inverse == nil || f.gone >= f.taken {
 		return false, nil
 	}
 	for _, row := range f.rows[:f.gone] {
@@ -153,7 +181,7 @@ func (f *fold) retreat(e *Env) (done bool, err error) {
 		}
 		if f.count--; f.count == 0 {
 			f.state = f.start
-		} else if f.state, err = e.compute(f.inverse, f.state, row); err != nil || f.state.IsNull() {
+		} else if f.state, err = f.inverse(e, f.withState(row)); err != nil || f.state.IsNull() {
 			return false, err
 		}
 	}
@@ -161,7 +189,7 @@ func (f *fold) retreat(e *Env) (done bool, err error) {
 }
 
 func (f *fold) Result(e *Env) (types.Value, error) {
-	if f.step == "" {
+	if !f.begun {
 		return types.Value{}, nil
 	}
 	if f.gone > 0 {

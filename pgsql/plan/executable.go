@@ -6,7 +6,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan/distribution"
-	"polyreme/pgsql/plan/emit"
 	queryplanner "polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/plan/tree"
 )
@@ -42,7 +41,6 @@ func (a planner) plannerConfig(facts *distribution.Facts) queryplanner.Config {
 		Calls: func(oid uint32) bool {
 			return slices.ContainsFunc(a.names.Found.Functions, func(f *catalog.Function) bool { return uint32(f.OID) == oid })
 		},
-		Formula: func(x *tree.Formula) string { return emit.Formula(&a.names.Common, x) },
 	}
 }
 

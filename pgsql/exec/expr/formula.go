@@ -2,6 +2,7 @@ package expr
 
 import (
 	"slices"
+	"sync"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
@@ -103,4 +104,23 @@ func (e *Evaluator) Compute(env *builtin.Env, variables Variables, result *types
 		*result = result.Clone()
 	}
 	return nil
+}
+
+// Function compiles an expression over parameters alone, which may be volatile. Several goroutines may call the result at once.
+func (c *Compiler) Function(x *Expr) builtin.Formula {
+	own := Compiler{Layout: Layout{slots: c.Layout.slots}, Interrupt: c.Interrupt, constant: true}
+	value := own.Eval(x)
+	frames := sync.Pool{New: func() any { return new(Frame) }}
+	return func(env *builtin.Env, args []types.Value) (result types.Value, err error) {
+		f := frames.Get().(*Frame)
+		if f.Env != env {
+			f.Init(own.Layout, env, nil)
+		}
+		defer func() {
+			f.Params, err = nil, ErrorOf(recover())
+			frames.Put(f)
+		}()
+		f.Forget(args)
+		return value(f).Clone(), nil
+	}
 }

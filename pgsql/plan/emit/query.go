@@ -67,16 +67,6 @@ func (w *writer) table(r *tree.Entry) {
 	w.alias(r)
 }
 
-// Formula returns the text of the query for a formula.
-func Formula(c *tree.Common, x *tree.Formula) string {
-	common := *c
-	common.Binding = nil // its parameters are not those of a part
-	own := newEmitter(&common)
-	own.s("SELECT ")
-	own.expr(x.X)
-	return own.text()
-}
-
 // HasKey is SQL for whether a table has a row with some values in columns. A partitioned one is
 // followed by its descendants. Each value may end in a COLLATE.
 func HasKey(tables []*catalog.Relation, nums []int16, values []string, match catalog.KeyMatch) string {

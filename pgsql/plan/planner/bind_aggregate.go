@@ -22,6 +22,8 @@ func (p *planner) aggregateOf(fn *builtin.Function, written []tree.Expr, args []
 		f.Extreme, f.Order = expr.Less, p.extremeOrder(written[0])
 	case "max":
 		f.Extreme, f.Order = expr.Greater, p.extremeOrder(written[0])
+	case builtin.Fold.Name:
+		f.Routine = p.foldOf(written)
 	default:
 		if f.Routine = builtin.AggregateNamed(name); f.Routine == nil {
 			panic("no aggregate " + name)
@@ -146,7 +148,7 @@ func (p *planner) addWindows(l *level, rows relation) relation {
 	var written []tree.Expr // the keys so far, which windows share, and their columns
 	var columns []*expr.Expr
 	for _, bound := range l.windows {
-		w := &window{calls: bound.calls}
+		w := &window{calls: bound.calls, name: bound.Name}
 		for i, k := range writtenKeys(bound.Window) {
 			at := slices.IndexFunc(written, func(x tree.Expr) bool { return tree.Equal(x, k.X) })
 			if at < 0 {

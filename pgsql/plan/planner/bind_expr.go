@@ -92,6 +92,9 @@ func (p *planner) bindNode(x tree.Expr) *expr.Expr {
 		}
 		return p.expand(expr.Template{SQL: x.Fn.SQL, Args: p.bindArguments(x, x.Fn, x.Args), Result: x.OID, Variadic: x.Variadic}, x.Fn)
 	case *tree.Template:
+		if x.SQL == builtin.FoldResult {
+			return p.bindFoldResult(x)
+		}
 		return p.expand(expr.Template{SQL: x.SQL, Args: p.bindShown(x.Args, x.Shows), Result: x.OID}, nil)
 	case *tree.Cast:
 		return p.bindCast(x)
@@ -145,8 +148,8 @@ func (p *planner) bindNode(x tree.Expr) *expr.Expr {
 			return p.body.fields[x.Num-1][x.Field-1]
 		}
 		return p.body.args[x.Num-1]
-	case *tree.Formula:
-		return text(p.Formula(x))
+	case *tree.Formula: // foldOf compiles it
+		return expr.Null
 	case *tree.Aggregate:
 		return p.bindAggregate(x)
 	case *tree.WindowCall:
@@ -160,7 +163,9 @@ func (p *planner) bindNode(x tree.Expr) *expr.Expr {
 }
 
 func (p *planner) parameter(number int, oid types.OID) *expr.Expr {
-	if p.Binding != nil {
+	if p.ofFormula != nil {
+		return p.ofFormula(number, oid)
+	} else if p.Binding != nil {
 		number = p.Binding.Parameter(number)
 	}
 	return expr.New(expr.Expr{Kind: expr.Param, Type: oid, Number: number})

@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/plan/explain"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
 )
 
 // Config is what a query is planned with.
@@ -18,8 +19,6 @@ type Config struct {
 	Facts *distribution.Facts
 	// Calls tells whether the statement calls a function of the schema. An index over another cannot serve it.
 	Calls func(function uint32) bool
-	// Formula returns the text by which an aggregate of the schema calls one of its functions.
-	Formula func(*tree.Formula) string
 	// Binding, unless it is nil, makes parameters of the columns that the query has from outside.
 	Binding tree.Binding
 	// Parallel tells that the statement does nothing but read, so that workers may run parts of it.
@@ -36,6 +35,8 @@ type Explaining struct {
 	Analyze, Timing bool
 	// Verbose asks for the lists of outputs, and for the schemas of tables.
 	Verbose bool
+	// Windows asks for the definitions of windows.
+	Windows bool
 	// Facts has the parameters and the settings of the statement, also if the plan does not depend on them.
 	Facts *distribution.Facts
 	// Show prints an expression. qualifier returns what the columns of an entry are qualified with, or "".
@@ -73,6 +74,9 @@ type planner struct {
 	binder
 	compiler expr.Compiler
 	query    *Query
+
+	// ofFormula gives the parameters of the tree.Formula that is being bound. It is nil at other times.
+	ofFormula func(number int, oid types.OID) *expr.Expr
 
 	tables  []*tableEntry // in the order of their slots
 	scanned *scan         // whose paths are being made, or nil

@@ -5,8 +5,7 @@ import (
 	"polyreme/pgsql/effect"
 )
 
-// Formula is the text of a query for X, which builtin.Fold runs with parameters of its own. X is no operand: it has nothing
-// of the statement in it.
+// Formula is an expression that builtin.Fold computes with parameters of its own. X is no operand: it has nothing of the statement in it.
 type Formula struct {
 	Base
 	X Expr
