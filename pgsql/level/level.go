@@ -43,6 +43,10 @@ const (
 	InfiniteResults = V18
 	// BareColumns: pg_get_viewdef leaves out the name of the table before the columns of a query that has only one.
 	BareColumns = V18
+	// ExplainDetails: EXPLAIN shows the definitions of windows, rows with two decimals, and with ANALYZE the buffers.
+	ExplainDetails = V18
+	// LockRules: NOWAIT gets a table for which others only wait behind the same transaction, and pg_get_publication_tables waits for DDL.
+	LockRules = V18
 )
 
 // Setting is the name of the parameter that shows the level.

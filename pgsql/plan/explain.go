@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/distribution"
@@ -33,8 +34,15 @@ func (a planner) explain(s *ast.ExplainStmt) *Statement {
 	for _, o := range s.Options {
 		a.explainOption(&p.Options, &o)
 	}
-	if !slices.ContainsFunc(s.Options, func(o ast.DefElem) bool { return o.Name == "summary" }) {
+	given := func(name string) bool {
+		return slices.ContainsFunc(s.Options, func(o ast.DefElem) bool { return o.Name == name })
+	}
+	if !given("summary") {
 		p.Options.Summary = p.Options.Analyze
+	}
+	if a.names.Catalog.Level.Has(level.ExplainDetails) {
+		p.Options.Decimals = 2
+		p.Options.Buffers = p.Options.Buffers || p.Options.Analyze && !given("buffers")
 	}
 	st := &Statement{
 		Kind: Explain, Tag: "EXPLAIN", Explain: p,
@@ -62,6 +70,7 @@ func (a planner) explaining(facts *distribution.Facts) *queryplanner.Explaining 
 	printer := &catalog.Printer{Catalog: a.names.Catalog, Path: a.names.Options.SearchPath}
 	return &queryplanner.Explaining{
 		Analyze: a.explained.Analyze, Timing: a.explained.Timing, Verbose: a.explained.Verbose, Facts: facts,
+		Windows: a.names.Catalog.Level.Has(level.ExplainDetails),
 		Show: func(x tree.Expr, qualifier func(*tree.Entry) string) string {
 			return printer.ExprText(deparse.InPlan(x, a.names.SQL, &deparse.Plan{Env: facts.Env, Qualifier: qualifier}), false)
 		},

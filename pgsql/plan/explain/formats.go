@@ -26,6 +26,7 @@ type Field struct {
 type Options struct {
 	Format                                            string
 	Analyze, Verbose, Costs, Buffers, Timing, Summary bool
+	Decimals int // of the actual rows
 }
 
 // Report is the answer to EXPLAIN.
@@ -115,7 +116,7 @@ func (r Report) figures(n *Node) (f figures) {
 	}
 	loops := float64(c.Loops)
 	each := func(rows int64) json.Number { return number(float64(rows)/max(loops, 1), 0) }
-	f.rows = Fields{{"Actual Rows", each(c.Rows)}, {"Actual Loops", number(loops, 0)}}
+	f.rows = Fields{{"Actual Rows", number(float64(c.Rows)/max(loops, 1), r.Decimals)}, {"Actual Loops", number(loops, 0)}}
 	if r.Timing {
 		f.times = Fields{{"Actual Startup Time", milliseconds(c.Startup, loops)}, {"Actual Total Time", milliseconds(c.Total, loops)}}
 	}

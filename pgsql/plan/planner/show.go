@@ -28,6 +28,7 @@ type showing struct {
 	values  map[expr.Slot]*expr.Expr // the slots that are computed
 	steps   map[*explain.Node]*notes
 	left    int // how many more nodes the expression may have that is being written
+	windows int // how many windows have got a number for a name
 	entries int // how many tables, sub-queries and functions the statement has in FROM
 }
 
@@ -47,6 +48,7 @@ type notes struct {
 
 	conditions map[string][]shownCondition
 	keys       map[string][]shownKey
+	window     tree.Expr // the name and the definition, or nil
 
 	given   expr.Slots  // that its inputs set
 	reads   expr.Slots  // that the step itself reads

@@ -140,6 +140,9 @@ func (s *showing) print(n *explain.Node, wanted []expr.Slot, top bool) {
 	if outputs != nil {
 		n.Details = slices.Insert(n.Details, 0, explain.Field{Name: "Output", Value: outputs})
 	}
+	if of.window != nil {
+		n.Details = append(n.Details, explain.Field{Name: "Window", Value: text(of.window)})
+	}
 	for _, title := range lineOrder {
 		var texts []string
 		for _, k := range of.keys[title] {

@@ -14,6 +14,7 @@ type window struct {
 	input            relation
 	partition, order []sortKey
 	calls            []*windowCall
+	name             string // that the query has given it, or ""
 }
 
 // windowCall is the call of a window function.
@@ -106,6 +107,7 @@ func (w *window) build(s *step, in *path, while *expr.Expr, need expr.Slots) *st
 		s.sets(c.result.Slot)
 	}
 	node.While, s.node = s.test(expr.Conjuncts(while)), node
+	s.showWindow(w, calls)
 	s.showConditions("Run Condition", expr.Conjuncts(while)...)
 	return s
 }
