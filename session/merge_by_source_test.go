@@ -22,6 +22,7 @@ func TestMergeBySourceAfterWait(t *testing.T) {
 			{"UPDATE t SET n = n + 1", merge, "(1,111) (2,-21)"},
 			{"UPDATE t SET n = n + 1", orInsert, "(1,111) (2,-21)"},
 			{"UPDATE t SET k = 3 WHERE k = 1", merge, "(2,-20) (3,-10)"},
+			{"UPDATE t SET k = 3 WHERE k = 1", orInsert, "(1,100) (2,-20) (3,-10)"},
 			{"DELETE FROM t WHERE k = 1", orInsert, "(1,100) (2,-20)"},
 			{"DELETE FROM t WHERE k = 2", orInsert, "(1,110)"},
 		} {

@@ -19,6 +19,8 @@ type LockRows struct {
 	Slots []expr.Slot // of the input, as far as anything reads them later
 	// Recheck has a row if the slots still make one once the marked tables have their newest versions in them.
 	Recheck Node
+	// Unmatched, unless it is nil, has a further row then: a target row of MERGE that has lost its match is NOT MATCHED BY SOURCE.
+	Unmatched Node
 
 	Bound expr.Slot // in which a Limit tells how many rows it wants, or Discard
 	// Outermost tells that its rows are those of the result, and Sparing that an operator above may stop at any row.
@@ -63,7 +65,8 @@ type Candidate struct {
 	Verdict Verdict
 	Revised bool // Batch.Revise has given it other versions
 
-	record []byte
+	record    []byte
+	unmatched []byte // from LockRows.Unmatched, or nil. It goes before the record
 }
 
 // MarkedRow is a row of a table. Table is 0 where there is none to lock.
@@ -93,10 +96,31 @@ type Version struct {
 // for each mark, which is nil for a row that is as it was found.
 func (b *Batch) Revise(c *Candidate, versions []*Version) (err error) {
 	defer catch(&err)
-	it, slots := b.it, b.it.r.Slots
+	it := b.it
+	if it.recheck == nil {
+		if it.recheck = it.Recheck.open(it.r); it.Unmatched != nil {
+			it.unmatched = it.Unmatched.open(it.r)
+		}
+	}
+	c.unmatched = it.again(it.unmatched, c, versions)
+	if c.record = it.again(it.recheck, c, versions); c.record == nil {
+		c.record, c.unmatched = c.unmatched, nil
+	}
+	if c.Revised = c.record != nil; !c.Revised {
+		c.Verdict = Dropped
+	}
+	return nil
+}
+
+// again returns the record that a plan makes of a candidate with other versions of its rows, or nil. There may be no plan.
+func (it *lockRows) again(plan iterator, c *Candidate, versions []*Version) []byte {
+	if plan == nil {
+		return nil
+	}
+	slots := it.r.Slots
 	rowstore.Cut(c.record, slots, it.Slots)
 	for i, v := range versions {
-		switch mark := &b.Marks[i]; {
+		switch mark := &it.Marks[i]; {
 		case v == nil:
 		case v.Values == nil:
 			slots[mark.RowID] = types.Value{}
@@ -107,15 +131,10 @@ func (b *Batch) Revise(c *Candidate, versions []*Version) (err error) {
 			slots[mark.RowID] = types.IntValue(v.RowID)
 		}
 	}
-	if it.recheck == nil {
-		it.recheck = it.Recheck.open(it.r)
+	if plan.rewind(); !plan.next() {
+		return nil
 	}
-	if it.recheck.rewind(); it.recheck.next() {
-		c.record, c.Revised = slices.Clone(it.r.recordOf(it.Slots)), true
-	} else {
-		c.Verdict = Dropped
-	}
-	return nil
+	return slices.Clone(it.r.recordOf(it.Slots))
 }
 
 const (
@@ -129,7 +148,7 @@ const (
 type lockRows struct {
 	*LockRows
 	r              *Run
-	input, recheck iterator
+	input, recheck, unmatched iterator
 	stash          stash
 	batch          Batch
 	given          int64
@@ -160,6 +179,11 @@ func (it *lockRows) next() bool {
 			continue
 		}
 		c := &b.Candidates[0]
+		if first := c.unmatched; first != nil && c.Verdict == Locked {
+			rowstore.Cut(first, it.r.Slots, it.Slots)
+			c.unmatched = nil
+			return true
+		}
 		if b.Candidates = b.Candidates[1:]; c.Verdict == Locked {
 			rowstore.Cut(c.record, it.r.Slots, it.Slots)
 			it.given++

@@ -76,7 +76,11 @@ func (r *lockRows) build(s *step, need expr.Slots, buildInput func(expr.Slots) *
 		check.rowids = check.rowids.Union(expr.SlotsOf(m.entry.rowid))
 		need = need.Union(m.table.Reads()).Union(m.strength.Reads())
 	}
-	again := check.of(r.input)
+	again, unmatched := check.of(r.input), (*path)(nil)
+	if check.splits {
+		check.unmatched = true
+		unmatched = check.of(r.input)
+	}
 	need = need.Union(check.rowids).Union(check.reads)
 	input := buildInput(need)
 	node := &exec.LockRows{Slots: input.kept(need), Outermost: r.outermost, Sparing: r.sparing, Singly: r.singly, Volatile: input.volatile}
@@ -88,7 +92,10 @@ func (r *lockRows) build(s *step, need expr.Slots, buildInput func(expr.Slots) *
 		})
 	}
 	shown := len(p.subPlans)
-	node.Recheck, p.subPlans = again.build(need).node, p.subPlans[:shown]
+	if node.Recheck = again.build(need).node; unmatched != nil {
+		node.Unmatched = unmatched.build(need).node
+	}
+	p.subPlans = p.subPlans[:shown]
 	return node
 }
 
@@ -110,6 +117,8 @@ type recheck struct {
 	rowids   expr.Slots // of the locked tables
 	reads    expr.Slots // that it needs of the row
 	noSource *expr.Expr // tree.Write.NoSource
+	// splits tells that a row of MERGE's join may fall into its two sides. With unmatched the plan is that of exec.LockRows.Unmatched.
+	splits, unmatched bool
 }
 
 func (c *recheck) of(r relation) *path {
@@ -140,12 +149,22 @@ func (c *recheck) of(r relation) *path {
 	return c.filtered(asItWas, there, r.props().outputs)
 }
 
+// ofMerge plans the full join of MERGE. A row of the source outlasts its match, and a row without a source keeps its target.
+func (c *recheck) ofMerge(r *join) *path {
+	source, target := r.left, r.right
+	if c.splits = true; source.props().outputs.Meets(c.rowids) {
+		source, target = target, source
+	}
+	if !c.unmatched {
+		return c.ofJoin(&join{r.properties, exec.LeftJoin, source, target, []*expr.Expr{expr.Any(c.noSource, expr.All(r.on...))}})
+	}
+	matched := &filter{properties: *target.props(), input: target, quals: []*expr.Expr{expr.Negated(c.noSource)}}
+	return c.filtered(c.ofJoin(&join{r.properties, exec.LeftJoin, matched, source, r.on}), []*expr.Expr{c.noSource}, r.outputs)
+}
+
 func (c *recheck) ofJoin(r *join) *path {
-	if r.kind == exec.FullJoin && c.noSource != nil { // a row of MERGE's source outlasts its match, and a row without one keeps its target
-		r = &join{r.properties, exec.LeftJoin, r.left, r.right, []*expr.Expr{expr.Any(c.noSource, expr.All(r.on...))}}
-		if r.left.props().outputs.Meets(c.rowids) {
-			r.left, r.right = r.right, r.left
-		}
+	if r.kind == exec.FullJoin && c.noSource != nil {
+		return c.ofMerge(r)
 	} else if r.kind == exec.FullJoin { // a side can be locked only where some condition rejects the rows that lack it
 		r = &join{r.properties, exec.LeftJoin, r.left, r.right, r.on}
 		if !r.left.props().outputs.Meets(c.rowids) {
