@@ -79,7 +79,7 @@ func (m *message) encode() []byte {
 		run = m.gates.run
 	}
 	b := appendText(append(make([]byte, 0, 64+8*len(r.Items)), m.op), run)
-	b = appendNumbers(b, m.owner.ID, index, uint64(r.Wait), uint64(r.Want), uint64(r.Width), uint64(flag(r.Yields)|flag(r.Wary)<<1), uint64(r.Seen))
+	b = appendNumbers(b, m.owner.ID, index, uint64(r.Wait), uint64(r.Want), uint64(r.Width), uint64(flag(r.Yields)|flag(r.Wary)<<1|flag(r.Jumps)<<2), uint64(r.Seen))
 	switch g := &m.gates; m.op {
 	case opAlive:
 		return appendNumbers(b, m.live...)
@@ -135,7 +135,7 @@ func decodeMessage(b []byte) (message, error) {
 		return m, errBadMessage
 	}
 	r.Wait, r.Want, r.Width = Wait(wait), int(want), int(width)
-	r.Yields, r.Wary, r.Seen = flags&1 != 0, flags&2 != 0, raftlog.Index(seen)
+	r.Yields, r.Wary, r.Jumps, r.Seen = flags&1 != 0, flags&2 != 0, flags&4 != 0, raftlog.Index(seen)
 	if m.op == opGates {
 		m.gates = d.gates(m.owner.Node)
 	}

@@ -120,6 +120,8 @@ type Request struct {
 	Seen raftlog.Index
 	// Wary, with Seen, tells that the request does not begin to wait if it is outdated.
 	Wary bool
+	// Jumps, with Fail, lets an owner that holds a table in some mode pass those who wait for the table.
+	Jumps bool
 	// Patience is for how long the leader may be out of reach, 0 for ever. It is not sent.
 	Patience time.Duration
 

@@ -182,7 +182,7 @@ func (t *Table) owner(name Owner) *owner {
 func (t *Table) advance(o *owner, r *Request, g *Grant) (next Item, done bool) {
 	for ; g.at < len(r.Items) && !r.enough(g.Held[:min(g.at, len(g.Held))]); g.at++ {
 		it := r.Items[g.at]
-		next, busy, passing := t.takeItem(o, it, r.Wait)
+		next, busy, passing := t.takeItem(o, it, r)
 		switch {
 		case !busy:
 			if g.Held != nil {
@@ -207,10 +207,10 @@ func (t *Table) advance(o *owner, r *Request, g *Grant) (next Item, done bool) {
 // takeItem takes a lock if it is free, that of a row or a range after its intention lock. Otherwise it returns
 // the one that is busy. passing tells that only statements on their way through the log are in the
 // way, for which even NOWAIT waits: they may be about other rows.
-func (t *Table) takeItem(o *owner, it Item, wait Wait) (next Item, busy, passing bool) {
+func (t *Table) takeItem(o *owner, it Item, r *Request) (next Item, busy, passing bool) {
 	if it.Key.ofRows() {
 		intention := OnAllRows(it.Key.Relation, it.Mode.intention())
-		if !t.take(o, intention, wait == Block) {
+		if !t.take(o, intention, r.Wait == Block) {
 			return intention, true, t.locks[intention.Key].heldByOthers(o)&conflicts[intention.Mode]&rowModes == 0
 		}
 		if next, found := t.detour(o, it); found {
@@ -218,7 +218,7 @@ func (t *Table) takeItem(o *owner, it Item, wait Wait) (next Item, busy, passing
 		}
 	}
 	// PostgreSQL 15 refuses NOWAIT where others wait for a table, even if this owner is whom they wait for.
-	if l := t.locks[it.Key]; wait == Fail && it.Key.Scope == WholeTable && l != nil && !l.heldBy(o, it.Mode) && l.awaitedAgainst(it.Mode) {
+	if l := t.locks[it.Key]; r.Wait == Fail && !r.Jumps && it.Key.Scope == WholeTable && l != nil && !l.heldBy(o, it.Mode) && l.awaitedAgainst(it.Mode) {
 		return it, true, false
 	}
 	// As in PostgreSQL, a row that can be shared with its holders is, whoever waits for it.

@@ -3,6 +3,7 @@ package session
 import (
 	"slices"
 
+	"polyreme/locks"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/level"
@@ -17,8 +18,16 @@ func (f *functions) listPublished(args []types.Value) (rows []builtin.Row, err e
 	if x == nil {
 		return nil, pgerr.New(pgerr.UndefinedObject, "publication \"%s\" does not exist", args[0].Bytes)
 	}
-	for _, r := range cat.Relations() {
-		if cat.PublishedAs(x, r) != r || r.Key != nil && !x.Definition.(*catalog.Publication).ViaRoot {
+	tables := slices.DeleteFunc(slices.Clone(cat.Relations()), func(r *catalog.Relation) bool {
+		return cat.PublishedAs(x, r) != r || r.Key != nil && !x.Definition.(*catalog.Publication).ViaRoot
+	})
+	if cat.Level.Has(level.LockRules) {
+		if cat, err = f.outlastDDL(tables); err != nil {
+			return nil, err
+		}
+	}
+	for _, r := range tables {
+		if r = cat.RelationByOID(r.OID); r == nil {
 			continue
 		}
 		row := builtin.Row{"relid": types.IntValue(int64(r.OID))}
@@ -29,6 +38,20 @@ func (f *functions) listPublished(args []types.Value) (rows []builtin.Row, err e
 		rows = append(rows, row)
 	}
 	return rows, nil
+}
+
+// outlastDDL waits for the transactions that are dropping or rewriting some tables, and returns the catalog after them.
+func (f *functions) outlastDDL(tables []*catalog.Relation) (*catalog.Catalog, error) {
+	ctx, items := f.client.Running(), make([]locks.Item, len(tables))
+	for i, r := range tables {
+		items[i] = locks.OnTable(r.OID, locks.AccessShare)
+	}
+	if f.client.Contested(items) {
+		if err := f.client.Outlast(ctx, items); err != nil {
+			return nil, err
+		}
+	}
+	return f.client.Catalog(ctx)
 }
 
 // listAllPublished makes the rows of pg_get_publication_tables with an array of names, as PostgreSQL 16 and later have it. A partition is

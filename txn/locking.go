@@ -1,12 +1,14 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
@@ -93,6 +95,9 @@ func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.It
 	if err == nil {
 		err = c.LookUp(ctx, cat, func(cat *catalog.Catalog) error { return c.Refresh(ctx, p, cat) })
 	}
+	if err != nil && cat != nil && c.waits != waits {
+		err = cmp.Or(p.Plan.DroppedMeanwhile(cat), err)
+	}
 	if names == 0 && c.waits != waits && pgerr.Code(err) == pgerr.DuplicateTable {
 		return plans.NameTaken(err)
 	}
@@ -112,6 +117,9 @@ func (c *Client) Outlast(ctx context.Context, items []locks.Item) error {
 	return c.reachIndex(ctx, g.AsNewAs())
 }
 
+// Contested tells whether DDL holds, or has lately held, a lock that excludes one of some weak ones. It costs no message.
+func (c *Client) Contested(items []locks.Item) bool { return c.locks.Contested(items) }
+
 // LockTables is LOCK TABLE. What follows in the transaction sees what it has waited for.
 func (c *Client) LockTables(ctx context.Context, items []locks.Item, wait locks.Wait) error {
 	return c.lockTables(ctx, items, wait, false)
@@ -128,7 +136,7 @@ func (c *Client) Unlock() {
 // lockTables takes locks, and waits until this node has what their last holders did. A query that may
 // see an old state does not depend on the leader for that.
 func (c *Client) lockTables(ctx context.Context, items []locks.Item, wait locks.Wait, query bool) error {
-	r := locks.Request{Items: items, Wait: wait, Patience: c.settings.CommitTimeout}
+	r := locks.Request{Items: items, Wait: wait, Patience: c.settings.CommitTimeout, Jumps: c.settings.Level.Has(level.LockRules)}
 	if t := c.tx; t != nil && len(t.script.Made) > 0 {
 		r.Items = slices.DeleteFunc(slices.Clone(items), func(it locks.Item) bool { return t.script.Made[it.Key.Relation] })
 	}

@@ -64,6 +64,7 @@ func (e *Edit) Operations() []Op {
 			if changed := r.changed(&old[i]); len(changed) > 0 && e.takesName(&r) == late {
 				w.add(r.table.updateSQL(changed), append(r.pick(changed), r.key()...))
 				e.noteRewrite(&r, changed)
+				e.noteNeeds(&r, changed)
 			}
 		}
 	}
@@ -72,6 +73,7 @@ func (e *Edit) Operations() []Op {
 		if id := r.identity(); !seen[id] {
 			seen[id] = true
 			w.add(r.table.insertSQL(), r.values)
+			e.noteNeeds(&r, nil)
 		}
 	}
 	e.addSequences(&w)
@@ -180,6 +182,9 @@ func sortedKeys[K cmp.Ordered, V any](m map[K]V) []K {
 	slices.Sort(keys)
 	return keys
 }
+
+// value returns that of a column.
+func (r *row) value(column string) types.Value { return r.values[slices.Index(r.table.columns, column)] }
 
 // key returns the identifying values of r.
 func (r *row) key() []types.Value { return r.pick(r.table.key) }

@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"reflect"
 	"slices"
+	"strings"
+
+	"polyreme/pgwire/pgerr"
 )
 
 // Rewrite is the row of an object in a system catalog that an Edit changes or deletes. In PostgreSQL the
@@ -12,10 +15,48 @@ type Rewrite struct {
 	Class, OID uint32
 	Deletes    bool
 	InPlace    bool // only relhasindex changes, for which PostgreSQL waits, but keeps no others waiting
+	Needed     bool // the row stays as it is, but another object comes to depend on it, so nobody may drop it
 }
+
+const pgAuthMembersOID = 1261
 
 // objectClasses are the OIDs of the catalogs that have one row for each object on which there are privileges.
 var objectClasses = map[*table]uint32{pgClass: PgClassOID, pgProc: PgProcOID, pgType: PgTypeOID, pgNamespace: PgNamespaceOID}
+
+// noteNeeds takes down what a new or changed row refers to. Relations are left out, for they have the locks of tables.
+func (e *Edit) noteNeeds(r *row, places []int) {
+	need := func(class, oid uint32) {
+		if class != PgClassOID && (oid >= FirstUserOID || class == PgNamespaceOID) && e.base.exists(class, oid) {
+			e.rewrites = append(e.rewrites, Rewrite{Class: class, OID: oid, Needed: true})
+		}
+	}
+	if r.table == pgDepend {
+		need(oidOf(r.value("refclassid")), oidOf(r.value("refobjid")))
+	}
+	for i, column := range r.table.columns {
+		if strings.HasSuffix(column, "owner") && (places == nil || slices.Contains(places, i)) {
+			need(PgAuthIDOID, oidOf(r.values[i]))
+		}
+	}
+}
+
+func (c *Catalog) exists(class, oid uint32) bool {
+	return c.Object(class, oid) != nil || c.Entity(oid) != nil || class == PgAuthIDOID && c.RoleByOID(oid) != nil
+}
+
+// Lost returns the error for a Needed object of an earlier catalog that is not in a later one, and else nil.
+func (r Rewrite) Lost(earlier, later *Catalog) error {
+	if !r.Needed || later.exists(r.Class, r.OID) {
+		return nil
+	} else if r.Class == PgAuthIDOID {
+		return pgerr.New(pgerr.UndefinedObject, "role %d was concurrently dropped", r.OID)
+	}
+	word := "object"
+	if o := earlier.Object(r.Class, r.OID); o != nil {
+		word = o.Word
+	}
+	return pgerr.New(pgerr.UndefinedObject, "referenced %s was concurrently dropped", word)
+}
 
 // noteRewrite takes down a row of which the columns at some places change, or without any that it is deleted.
 func (e *Edit) noteRewrite(r *row, changed []int) {
@@ -35,7 +76,21 @@ func (e *Edit) Rewrites() []Rewrite {
 			}
 		}
 	}
+	for _, oid := range sortedKeys(e.entities) {
+		if was := e.base.Entity(oid); was != nil && e.entities[oid] == nil {
+			all = append(all, Rewrite{Class: was.Class, OID: oid, Deletes: true})
+		}
+	}
 	if e.shared != nil {
+		stays := make(map[Member]bool, len(e.shared.Members))
+		for _, m := range e.shared.Members {
+			stays[m] = true
+		}
+		for _, m := range e.base.Members {
+			if !stays[m] { // A grant has no OID, so all that one role has got share a lock.
+				all = append(all, Rewrite{Class: pgAuthMembersOID, OID: m.Member})
+			}
+		}
 		all = appendRewrites(all, PgAuthIDOID, e.base.Roles, e.shared.Roles, func(r Role) uint32 { return r.OID })
 		all = appendRewrites(all, PgDatabaseOID, e.base.Databases, e.shared.Databases, func(d Database) uint32 { return d.OID })
 	}

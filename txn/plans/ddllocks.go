@@ -195,8 +195,20 @@ func RewriteLock(r catalog.Rewrite) locks.Item {
 		mode = locks.ForUpdate
 	} else if r.InPlace {
 		mode = locks.ForShare
+	} else if r.Needed {
+		mode = locks.ForKeyShare
 	}
 	return locks.OnRow(r.Class, int64(r.OID), mode)
+}
+
+// DroppedMeanwhile returns the error of DDL that has waited for its locks, if a newer catalog lacks an object that the DDL needs.
+func (p *Plan) DroppedMeanwhile(newer *catalog.Catalog) error {
+	for _, r := range p.Rewrites {
+		if err := r.Lost(p.Catalog, newer); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // ofNewParents keeps writers from the partitions of the tables that a relation comes to refer to.
