@@ -7,7 +7,7 @@ import (
 )
 
 // askSmith has sqlsmith draw statements over the schema, from all functions and operators of the catalog. What they give is
-// not compared, since SQL leaves most of it open. None may meet an internal error here.
+// not compared, since SQL leaves most of it open. None may meet an internal error here that PostgreSQL does not have.
 func (r *run) askSmith(seed, statements int) {
 	out, err := exec.CommandContext(r.t.Context(), "sqlsmith", "--dry-run", "--exclude-catalog", fmt.Sprint("--seed=", seed), fmt.Sprint("--max-queries=", statements),
 		fmt.Sprintf("--target=host=127.0.0.1 port=%d user=postgres dbname=generated", r.oracle.Port)).Output()
@@ -21,7 +21,7 @@ func (r *run) askSmith(seed, statements int) {
 			continue
 		}
 		ours.must("BEGIN")
-		if a := ours.ask(statement); a.code() == "XX000" {
+		if a := ours.ask(statement); a.code() == "XX000" && !r.failsAlike(statement, a.err.Message) {
 			r.different++
 			r.t.Errorf("sqlsmith: %v\n%s", a.err, strings.Join(strings.Fields(statement), " "))
 		} else if a.code() == "0A000" {
@@ -30,4 +30,13 @@ func (r *run) askSmith(seed, statements int) {
 		r.smithed++
 		ours.must("ROLLBACK")
 	}
+}
+
+// failsAlike tells whether a statement fails on PostgreSQL with a message. PostgreSQL, too, has XX000 for an OID of nothing.
+func (r *run) failsAlike(statement, message string) bool {
+	theirs := r.connect(r.oracle, "generated")
+	theirs.must("SET statement_timeout = '5s'; BEGIN")
+	defer theirs.must("ROLLBACK")
+	a := theirs.ask(statement)
+	return a.err != nil && a.err.Message == message
 }
