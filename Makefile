@@ -18,12 +18,14 @@ FUZZTIME ?= 20s
 REF      ?= main
 PREFIX   ?= /usr/local
 MEMORY   := TMPDIR=$$(test -w /dev/shm && echo /dev/shm || echo /tmp)
+# The reference is the suites of PostgreSQL 18. Those of 15 take their place where 18 is not installed and micromamba cannot install it.
+SUITE     = $(or $(PG_VERSION),$(shell scripts/postgres-bin.sh 18 >/dev/null 2>&1 && echo 18 || echo 15))
 TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 
 LDFLAGS  := -s -w
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation apps hostile hostile-states generated effects failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-encryption bench-restart bench-micro pg-compare regress docker clean setup setup-long
+.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation apps hostile hostile-states generated effects failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-encryption bench-restart bench-micro pg-compare regress regress-15 regress-15-short docker clean setup setup-long
 
 build: ## the binary, static and stripped
 	go build -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -44,10 +46,10 @@ setup-long: ## and what make check-long needs besides: languages of drivers, a b
 	scripts/setup.sh --long
 
 check: ## all that CI runs, with the seconds of each step
-	@MAKE=$(MAKE) scripts/steps.sh setup build lint test sim regress integration
+	@MAKE=$(MAKE) scripts/steps.sh setup build lint test sim regress regress-15-short integration
 
 check-long: ## the other tests: a release has to pass both
-	@MAKE=$(MAKE) scripts/steps.sh setup-long build race processors integration-long pg-compare
+	@MAKE=$(MAKE) scripts/steps.sh setup-long build race processors regress-15 integration-long pg-compare
 
 quick: ## the inner loop
 	go vet ./...
@@ -93,7 +95,7 @@ LONG_PACKAGES := backup console drivers dumps extensions hostile manual monitori
 RESTORES      := ^Test(Directory|ArchivesOfReleases|ArchiveOfTheLastRelease)$$
 
 integration: build ## real processes: clusters, upgrades, restores, schedules, psql
-	go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v $(patsubst %,-e '/%$$',$(LONG_PACKAGES) regress random generated states))
+	export PG_VERSION=$(SUITE); scripts/pg-regress-sources.sh; go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v $(patsubst %,-e '/%$$',$(LONG_PACKAGES) regress random generated states))
 	go test -count=1 ./integration/backup -run '$(RESTORES)'
 	$(MEMORY) scripts/with-postgres.sh go test -count=1 ./integration/isolation/random
 	$(MEMORY) go test -count=1 ./integration/generated ./integration/hostile/states
@@ -101,11 +103,12 @@ integration: build ## real processes: clusters, upgrades, restores, schedules, p
 integration-long: build ## drivers, dumps, S3, the console, monitoring, the manual, hostile statements and three real programs
 	go test -count=1 -timeout 30m $(addprefix ./integration/,$(filter-out backup,$(LONG_PACKAGES)))
 	go test -count=1 -timeout 30m ./integration/backup -skip '$(RESTORES)'
+	$(MEMORY) go test -count=1 ./integration/isolation/specs
 	go test -count=1 -tags postgres18 ./integration/transcript -run '^TestLevel18$$'
 	go test -count=1 -tags apps ./integration/apps -run 'TestApps/(node-pg-migrate|pg-boss|sequelize)'
 
-isolation: setup build ## PostgreSQL's isolation suite, with the sessions on three nodes (SPEC=nowait)
-	$(MEMORY) go test -count=1 -timeout 60m -v ./integration/isolation/specs \
+isolation: setup build ## PostgreSQL's isolation suite, with the sessions on three nodes (SPEC=nowait PG_VERSION=15)
+	export PG_VERSION=$(SUITE); scripts/pg-regress-sources.sh; $(MEMORY) go test -count=1 -timeout 60m -v ./integration/isolation/specs \
 	  -run 'TestSpecs/$(SPEC)' -all -keep $(CURDIR)/$(BIN)/isolation | grep -v '^=== '
 
 apps: setup-long build ## real programs, installed and put to work (APP=river)
@@ -143,10 +146,16 @@ pg-compare: setup-long ## the SQL transcripts and the drivers against PostgreSQL
 	PG_VERSION=18 scripts/with-postgres.sh go test -count=1 -run '^TestExtensions$$' ./pgsql/syscat
 
 # Both servers work in memory: what is compared does not depend on the disk.
-regress: setup build ## PostgreSQL's regression suite on both (FILE=int4,text REWRITE=1 PG_VERSION=18)
-	$(if $(PG_VERSION),scripts/pg-regress-sources.sh)
-	$(MEMORY) $(if $(PG_VERSION),scripts/with-postgres.sh) go test -count=1 -timeout 60m -v \
+regress: setup build ## PostgreSQL's regression suite on both (FILE=int4,text REWRITE=1 PG_VERSION=15)
+	export PG_VERSION=$(SUITE); scripts/pg-regress-sources.sh; $(MEMORY) scripts/with-postgres.sh go test -count=1 -timeout 60m -v \
 	  ./integration/regress -files "$(FILE)" -report $(CURDIR)/$(BIN)/regress-report.txt $(if $(REWRITE),-rewrite) | grep -v -e '^=== ' -e '^ *--- PASS'
+
+regress-15: setup build ## the whole suite of 15, at level 15
+	@$(MAKE) --no-print-directory regress PG_VERSION=15
+
+# These files have most of the answers that differ between the levels.
+regress-15-short: build
+	$(MEMORY) go test -count=1 ./integration/regress -files create_role,generated,guc,identity,interval,password,sysviews
 
 fuzz:
 	for target in raftlog:FuzzEntry raftlog:FuzzBatch raftlog:FuzzResult cluster:FuzzFrame cluster:FuzzAppend locks:FuzzLocks snapshot:FuzzDecoder archive:FuzzContents \
