@@ -206,8 +206,17 @@ type Column struct {
 	Heritage
 }
 
-// Virtual is Column.Generated of a virtual generated column. Its values are computed and kept like those of a stored one.
+// Virtual is Column.Generated of a virtual generated column. It is computed when it is read, and SQLite's column is NULL in all rows.
 const Virtual byte = 'v'
+
+// IsVirtual tells whether the column is such a one.
+func (c *Column) IsVirtual() bool { return c.Generated == Virtual && !c.Dropped }
+
+// NotNullCheck is the name of the check that stands for NOT NULL of a virtual column in SQLite.
+func (c *Column) NotNullCheck() string { return "v" + strconv.Itoa(int(c.Num)) }
+
+// HasValue is the condition that the column is not NULL. IS NOT NULL would look into a row.
+func (c *Column) HasValue() string { return "(pg_catalog.num_nulls(" + QuoteIdent(c.Name) + ") = 0)" }
 
 // MissingUnknown is a value of Column.Missing.
 const MissingUnknown = "{}"

@@ -18,7 +18,7 @@ func (r *Relation) Enforced() []*Constraint {
 		if k.Period {
 			check.Expr, check.Validated = "(NOT pg_catalog.isempty("+QuoteIdent(c.Name)+"))", true
 		} else if !k.Validated && !c.NotNull && !c.Dropped {
-			check.Expr = "(pg_catalog.num_nulls(" + QuoteIdent(c.Name) + ") = 0)" // IS NOT NULL would look into a row
+			check.Expr = c.HasValue()
 		}
 		if check.Expr != "" {
 			check.Columns = []int16{c.Num}

@@ -183,7 +183,7 @@ func (c *changing) find(about string, q *tree.Query, columns func(i int) bool) {
 	into := []int{SlotPlace, SlotTable}
 	q.Targets = []tree.Target{{X: tree.RowIDOf(c.target)}, {X: tree.TableOID(c.target, -1)}}
 	for i, column := range c.Columns {
-		if columns(i) {
+		if columns(i) && !column.IsVirtual() {
 			q.Targets, into = append(q.Targets, tree.Target{X: tree.VarOf(c.target, column.Num)}), append(into, c.Old(i))
 		}
 	}
@@ -236,7 +236,7 @@ func (c *changing) overRow(columns []*catalog.Column, text func(*catalog.Column)
 
 // generate plans the stored generated columns.
 func (c *changing) generate() {
-	if columns := slices.DeleteFunc(slices.Clone(c.Columns), func(k *catalog.Column) bool { return k.Generated == 0 }); len(columns) > 0 {
+	if columns := slices.DeleteFunc(slices.Clone(c.Columns), func(k *catalog.Column) bool { return k.Generated == 0 || k.IsVirtual() }); len(columns) > 0 {
 		c.Generated = c.overRow(columns, func(k *catalog.Column) string { return k.Default })
 	}
 }

@@ -47,6 +47,10 @@ func (a planner) testsOnClient(rel *catalog.Relation, event catalog.TriggerType,
 		}
 	}
 	return slices.ContainsFunc(rel.Enforced(), over(rel)) || slices.ContainsFunc(rel.Columns, func(c *catalog.Column) bool {
+		if c.IsVirtual() { // SQLite tries only the checks of the columns that are set, and the row may break one that is NOT VALID
+			unproven := func(k *catalog.Constraint) bool { return !k.Validated && slices.Contains(k.Columns, c.Num) }
+			return c.NotNull && ddl.OnClient(a.analyzer, rel, c.Default) || event == catalog.OnUpdate && slices.ContainsFunc(rel.Enforced(), unproven)
+		}
 		if c.Dropped || !assigned(c, event, sets) {
 			return false
 		}
@@ -107,7 +111,11 @@ func (t *rowTests) require(test columnTest, condition tree.Expr) {
 }
 
 func (t *rowTests) notNull(i int) {
-	t.require(columnTest{column: t.Columns[i]}, &tree.NullTest{Base: tree.TypedBool(-1), X: t.newColumn(i), Not: true})
+	column, value := t.Columns[i], t.newColumn(i)
+	if column.IsVirtual() {
+		value = t.overNew(catalog.QuoteIdent(column.Name))
+	}
+	t.require(columnTest{column: column}, &tree.NullTest{Base: tree.TypedBool(-1), X: value, Not: true})
 }
 
 // domains adds the tests of the domains in column number i.

@@ -51,7 +51,7 @@ func (a planner) rowText(st *Statement, q *tree.Query) {
 	}
 	r := q.From[0].(*tree.FromEntry).Entry
 	if r.Relation.Kind != catalog.KindTable || r.Relation.System || a.names.Found.Volatile || len(a.names.Found.Relations) != 1 ||
-		r.Gone != nil || r.Sample != nil || tree.HasQuery(r.Filter) || tree.SubLinks(q) != nil {
+		r.Gone != nil || r.Sample != nil || tree.HasQuery(r.Filter) || tree.SubLinks(q) != nil || tree.QueryContains(q, tree.IsVirtual) {
 		return
 	}
 	read := []tree.Expr{tree.NewInt(1, types.Int4OID)}

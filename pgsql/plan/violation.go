@@ -228,7 +228,7 @@ func (t *translation) firstNull(columns []string) *catalog.Column {
 	}
 	for _, c := range t.rel.Columns {
 		at := slices.Index(columns, c.Physical)
-		if at >= 0 && !c.Dropped && (c.NotNull || c.Physical == t.rel.RowID) && t.values[at].IsNull() {
+		if at >= 0 && !c.Dropped && !c.IsVirtual() && (c.NotNull || c.Physical == t.rel.RowID) && t.values[at].IsNull() {
 			return c
 		}
 	}
@@ -259,7 +259,7 @@ func failingRow(columns []*catalog.Column, row []types.Value, env *types.Env) st
 		if i > 0 {
 			b = append(b, ", "...)
 		}
-		if c.Generated == catalog.Virtual {
+		if c.IsVirtual() {
 			b = append(b, "virtual"...)
 			continue
 		} else if row[i].IsNull() {
@@ -420,6 +420,10 @@ func (t *translation) check() *pgerr.Error {
 		t.rel = t.cat.RelationByOID(oid)
 		return t.outside(t.rowText(strings.Split(t.raw.Column, ",")))
 	}
+	if num, ok := physicalOID(t.raw.Constraint, 'v'); ok && t.rel != nil { // catalog.Column.NotNullCheck
+		t.raw = &pgerr.Error{Where: t.raw.Column}
+		return t.notNull(t.rel.ColumnByNum(int16(num)))
+	}
 	if _, ok := physicalOID(t.raw.Constraint, 'm'); ok {
 		t.raw = &pgerr.Error{Constraint: "f" + t.raw.Constraint[1:]}
 		return t.foreignKey().WithDetail(ddl.MixedNulls)
@@ -432,6 +436,8 @@ func (t *translation) check() *pgerr.Error {
 				return t.notNull(rel.ColumnByNum(k.Columns[0]))
 			case k.Period:
 				return ddl.ErrEmptyPeriod(rel, k)
+			case t.building:
+				return ddl.ErrCheckViolated(rel, k)
 			}
 			e := t.base(pgerr.CheckViolation, "new row for relation \"%s\" violates check constraint \"%s\"", rel.Name, k.Name)
 			e.Constraint = k.Name

@@ -68,7 +68,7 @@ func isBounded(s *tree.Step, q *tree.Query) bool {
 // isSimple tells whether SQLite can do all that follows from such a write. Its text may go straight to the log then.
 func (a planner) isSimple(st *Statement, q *tree.Query) bool {
 	action := q.Write.Actions[0]
-	return !a.analyzer.NeedsExecutor && !tree.ShowsOwnBlanks(q) && !a.needsWriter(st.target, action.Event, action.Gives) &&
+	return !a.analyzer.NeedsExecutor && !tree.ShowsOwnBlanks(q) && !tree.QueryContains(q, tree.IsVirtual) && !a.needsWriter(st.target, action.Event, action.Gives) &&
 		(action.Conflict == nil || !action.Conflict.Update || !hasEffects(action.Conflict) && !a.needsWriter(st.target, catalog.OnUpdate, action.Conflict.AsUpdate().Gives))
 }
 

@@ -3,6 +3,7 @@ package statistics
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 
 	"polyreme/pgsql/catalog"
@@ -56,7 +57,7 @@ func jsonArray(numbers []int64) types.Value {
 
 // describe samples a table.
 func describe(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation) (rows int64, _ map[int16]*distribution.Column, _ error) {
-	columns := table.LiveColumns()
+	columns := slices.DeleteFunc(table.LiveColumns(), (*catalog.Column).IsVirtual)
 	columns = columns[:min(len(columns), targetsMax/2)]
 	target := min(targetMax, targetsMax/max(len(columns), 1))
 	rowids, rows, err := sample(conn, table, target*rowsPerTarget)

@@ -91,6 +91,15 @@ func (e event) clearGenerated() {
 	}
 }
 
+// clearVirtual takes back what a trigger has assigned to virtual generated columns.
+func (e event) clearVirtual() {
+	for i, column := range e.Columns {
+		if column.IsVirtual() {
+			e.frame[e.New(i)] = types.Value{}
+		}
+	}
+}
+
 // place is a row of a table.
 type place struct {
 	relation uint32

@@ -219,6 +219,7 @@ func (r *run) beforeRow(e event) (goesOn bool, err error) {
 				return false, err
 			}
 			copy(row.New, given)
+			e.clearVirtual()
 		}
 		if err != nil {
 			return false, err

@@ -74,7 +74,7 @@ func (a *Analyzer) catalogExprIn(s *Scope, text string, c Clause) tree.Expr {
 	return x
 }
 
-// generatedColumns lists the stored generated columns.
+// generatedColumns lists the generated columns.
 func generatedColumns(rel *catalog.Relation) []*catalog.Column {
 	var out []*catalog.Column
 	for _, c := range rel.Columns {
@@ -86,8 +86,11 @@ func generatedColumns(rel *catalog.Relation) []*catalog.Column {
 }
 
 // generatedValue is the expression of a generated column over the new values of
-// the others.
+// the others. A virtual column stores NULL.
 func (m Modifier) generatedValue(s *Scope, r *tree.Entry, c *catalog.Column, values func(num int16) tree.Expr) tree.Expr {
+	if c.IsVirtual() {
+		return &tree.Const{Base: tree.Typed(c.Type, c.Typmod, -1)}
+	}
 	x := m.Assign(m.catalogExprIn(s, c.Default, InGenerated), c, -1)
 	return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
 		if v, ok := y.(*tree.Var); ok && v.Entry == r {

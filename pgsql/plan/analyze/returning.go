@@ -95,8 +95,7 @@ func (r *returned) item(isNew bool, name string) *Item {
 	entry.Alias, entry.Aliased, it.hasCols, r.items[b2i(isNew)] = name, true, false, &it
 	for i, c := range it.cols { // what a view computes is NULL, too, where there is no row
 		if _, plain := c.x.(*tree.Var); !plain {
-			base := tree.Typed(c.x.Type(), c.x.Mod(), -1)
-			it.cols[i].x = &tree.Case{Base: base, Whens: []tree.When{{When: r.lacks(isNew), Then: &tree.Const{Base: base}}}, Else: c.x}
+			it.cols[i].x = nullWithout(entry, c.x)
 		}
 	}
 	if it.cols != nil {

@@ -171,7 +171,8 @@ func (a *Analyzer) RelationEntry(s *Scope, rel *catalog.Relation) *tree.Entry {
 				Name: c.Name, OID: c.Type, Typmod: c.Typmod, Physical: c.Physical, Relation: rel.OID, Num: c.Num, Domain: c.Domain,
 			})
 			if !a.prints {
-				r.Columns[len(r.Columns)-1].Shown = c.Shown
+				own := &r.Columns[len(r.Columns)-1]
+				own.Shown, own.Virtual = c.Shown, a.virtual(r, c)
 			}
 		}
 	}

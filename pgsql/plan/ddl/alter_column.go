@@ -51,6 +51,11 @@ func (t *alteration) addColumn(c *ast.AlterTableCmd) {
 
 // fillColumn implements inherit.Table.
 func (t *alteration) fillColumn(column *catalog.Column) {
+	if column.IsVirtual() {
+		t.source[column.Num] = "NULL"
+		t.recheckVirtual(column)
+		return
+	}
 	value, notNull, domain := t.defaultSQL(column), column.NotNull, column.Domain
 	column.NotNull, column.Domain = false, 0
 	t.define()
@@ -116,7 +121,12 @@ func (t *alteration) setNotNull(c *catalog.Column) {
 // requireValues makes a column NOT NULL, after a look at some rows.
 func (t *alteration) requireValues(c *catalog.Column, rows string) {
 	c.NotNull = true
-	t.raise([]int16{c.Num}, t.nullsError(c), "", "SELECT 1 FROM "+rows+" WHERE "+c.Physical+" IS NULL")
+	value := c.Physical
+	if c.IsVirtual() {
+		v := t.storedValue(t.r, catalog.QuoteIdent(c.Name))
+		value = t.bareSQL(v.over, v.x, emit.InColumn)
+	}
+	t.raise([]int16{c.Num}, t.nullsError(c), "", "SELECT 1 FROM "+rows+" WHERE "+value+" IS NULL")
 	t.define()
 }
 
@@ -164,13 +174,21 @@ func (t *alteration) columnDefault(cmd *ast.AlterTableCmd) {
 	t.Edit.SetDefault(c, t.defaultText(c, cmd.Expr))
 }
 
-// setExpression is SET EXPRESSION. The table is built anew, which tests its constraints.
+// setExpression is SET EXPRESSION. For a stored column the table is built anew, which tests its constraints.
 func (t *alteration) setExpression(cmd *ast.AlterTableCmd) {
 	c := t.column(t.r, cmd.Name)
 	if c.Generated == 0 {
 		t.failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" is not a generated column", c.Name, t.r.Name)
 	}
 	t.Edit.SetDefault(c, t.generateText(t.r, c, &ast.Constraint{Expr: cmd.Expr}))
+	if c.IsVirtual() {
+		t.setVirtualExpression(c)
+		return
+	}
+	for _, r := range t.names.Catalog.Storing(t.r.OID) {
+		at := slices.IndexFunc(r.Columns, func(c *catalog.Column) bool { return t.names.Catalog.Within(t.r.OID, c.Type) })
+		t.fail(-1, errRowsStored(t.r, r.Name, r.Columns[at].Name))
+	}
 	if slices.ContainsFunc(t.r.Columns, func(other *catalog.Column) bool { return t.source[other.Num] != "" && t.textUses(c.Default, other.Num) }) {
 		t.fail(-1, pgerr.Unsupported("SET EXPRESSION over a column that the same statement adds or changes is not supported").
 			WithHint("Set the expression in a statement of its own."))
@@ -380,6 +398,10 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	t.checkTypeUsers(c)
 	oid, typmod, domain := t.names.ValueType(cmd.Type)
 	t.checkStorable(c.Name, oid)
+	if c.IsVirtual() {
+		t.retypeVirtual(c, oid, typmod, domain, cmd.Collation)
+		return
+	}
 	s := t.analyzer.RelationScope(t.old)
 	var x tree.Expr
 	if cmd.Expr != nil && t.r.Foreign != nil {

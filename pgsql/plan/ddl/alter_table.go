@@ -326,15 +326,15 @@ func (t *alteration) enforce(k *catalog.Constraint) {
 	case OnClient(t.analyzer, t.r, k.Expr):
 		t.enforced = append(t.enforced, k.OID)
 	default:
-		t.raise(k.Columns, t.checkError(k), "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.physicalCondition(t.r, k.Expr))
+		t.raise(k.Columns, ErrCheckViolated(t.r, k), "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.physicalCondition(t.r, k.Expr))
 	}
 	t.define()
 }
 
-// checkError is the error for a row that is there and violates a check.
-func (t *alteration) checkError(k *catalog.Constraint) *pgerr.Error {
-	e := t.violation(pgerr.CheckViolation, "check constraint \"%s\" of relation \"%s\" is violated by some row", k.Name, t.r.Name)
-	e.Constraint = k.Name
+// ErrCheckViolated is the error for a row that is there and violates a check.
+func ErrCheckViolated(r *catalog.Relation, k *catalog.Constraint) *pgerr.Error {
+	e := pgerr.New(pgerr.CheckViolation, "check constraint \"%s\" of relation \"%s\" is violated by some row", k.Name, r.Name)
+	e.Schema, e.Table, e.Constraint = r.SchemaName, r.Name, k.Name
 	return e
 }
 
@@ -368,7 +368,7 @@ func (t *alteration) raise(columns []int16, e *pgerr.Error, detail, query string
 	check := emit.Op{SQL: RaiseIf(e, detail, query), Checks: t.r.Physical, Lasts: t.validates}
 	for _, num := range columns {
 		old := t.old.ColumnByNum(num)
-		if old == nil || old.Dropped || t.values[num].x != nil {
+		if old == nil || old.Dropped || old.IsVirtual() || t.values[num].x != nil {
 			t.later = append(t.later, check.SQL)
 			t.native = append(t.native, check)
 			return

@@ -57,7 +57,7 @@ func OnClient(a *analyze.Analyzer, r *catalog.Relation, text string) (on bool) {
 	defer a.Names().Tentatively()()
 	a.Names().WithoutUse(func() {
 		var x tree.Expr
-		a.Settling(func() { x = a.CatalogExpr(a.RelationScope(r), text) })
+		a.Settling(func() { x = tree.Expanded(a.CatalogExpr(a.RelationScope(r), text)) })
 		on = needsSession(a.Names().Catalog, x) || tree.EffectsOf(x).Has(effect.AsksSettings) || tree.Contains(x, func(y tree.Expr) bool {
 			if o, ok := y.(*tree.ArrayOp); ok && o.Array != nil && !o.IsIn() { // it is written as a sub-query
 				return true
@@ -116,7 +116,7 @@ type scanner struct {
 }
 
 func (s *scanner) sql(v rowValue) string {
-	s.Effects |= tree.EffectsOf(v.x)
+	s.Effects |= tree.EffectsOf(tree.Expanded(v.x))
 	tree.WalkCalls(v.x, func(f *tree.Call) {
 		if f.Fn.Called() && f.Fn.Volatility == 'i' && !slices.ContainsFunc(f.Args, func(x tree.Expr) bool { _, ok := x.(*tree.Const); return !ok }) {
 			s.constants = append(s.constants, emit.Qualified(&s.names.Common, v.over, "s", f))
@@ -222,7 +222,7 @@ func (t *alteration) clientTests() (tests []rowTest) {
 	}
 	for _, k := range t.r.Constraints {
 		if k.Kind == catalog.Check && k.Validated && (slices.Contains(t.enforced, k.OID) || t.changes(k.Columns)) && OnClient(t.analyzer, t.r, k.Expr) {
-			tests = append(tests, rowTest{t.storedValue(t.r, k.Expr), t.checkError(k)})
+			tests = append(tests, rowTest{t.storedValue(t.r, k.Expr), ErrCheckViolated(t.r, k)})
 		}
 	}
 	return tests
@@ -240,7 +240,7 @@ func (t *alteration) staleHidden() []catalog.HiddenColumn {
 func (t *alteration) neededColumns(tests []rowTest, hidden []catalog.HiddenColumn) map[int16]bool {
 	needed := map[int16]bool{}
 	note := func(v rowValue) {
-		tree.Walk(v.x, func(y tree.Expr) bool {
+		tree.Walk(tree.Expanded(v.x), func(y tree.Expr) bool {
 			if column, ok := y.(*tree.Var); ok && column.Entry == v.over {
 				for _, c := range t.r.LiveColumns() {
 					needed[c.Num] = needed[c.Num] || c.Physical == v.over.Columns[column.Col].Physical

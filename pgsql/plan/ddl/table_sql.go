@@ -45,6 +45,11 @@ func (d *Planner) tableSQL(r *catalog.Relation, name string) string {
 	for _, h := range r.HiddenColumns() {
 		b = append(b, ", "+h.Physical+" "+types.StrictDecl(h.Type)...)
 	}
+	for _, c := range r.Columns {
+		if c.IsVirtual() && c.NotNull && !OnClient(d.analyzer, r, c.Default) {
+			b = append(b, ", CONSTRAINT "+c.NotNullCheck()+" CHECK ("+d.physicalCondition(r, c.HasValue())+")"...)
+		}
+	}
 	// PostgreSQL tries checks by name, and foreign keys as they were made.
 	place := func(k *catalog.Constraint) string { return map[byte]string{catalog.Check: k.Name}[k.Kind] }
 	for _, k := range slices.SortedStableFunc(slices.Values(r.Enforced()), func(a, b *catalog.Constraint) int { return cmp.Compare(place(a), place(b)) }) {
@@ -103,6 +108,9 @@ func (d *Planner) dropForeignKey(ref catalog.ForeignKeyRef) {
 func (d *Planner) columnSQL(r *catalog.Relation, c *catalog.Column) string {
 	if c.Physical == r.RowID {
 		return c.Physical + " INTEGER PRIMARY KEY"
+	}
+	if c.IsVirtual() { // whatever type it gets
+		return c.Physical + " ANY"
 	}
 	sql := c.Physical + " " + d.order(c).StrictDecl(c.Type)
 	if c.NotNull || c.Domain != 0 && d.Edit.Domain(c.Domain).NotNull() {

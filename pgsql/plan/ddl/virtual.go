@@ -7,12 +7,13 @@ import (
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
-// A virtual generated column is computed when its row is written, and kept, like a stored one: its expression is immutable, so readers
-// see the same values (docs/decisions/0124). This file refuses what PostgreSQL refuses for such a column, so that a dump restores there.
+// A virtual generated column is computed when it is read (docs/decisions/0129). SQLite's table has a column for it, which is NULL in all
+// rows, so no change of its definition touches a row. This file also refuses what PostgreSQL refuses for such a column.
 
 // declareGenerated makes a column a generated one, whose expression follows.
 func (d *Planner) declareGenerated(c *catalog.Column, def *ast.Constraint) {
@@ -48,7 +49,7 @@ func (d *Planner) checkVirtualColumns() {
 	for _, oid := range d.Edit.Changed() {
 		r := d.Edit.Peek(oid)
 		for i := 0; r != nil && i < len(r.Columns); i++ {
-			if r.Columns[i].Generated == catalog.Virtual {
+			if r.Columns[i].IsVirtual() {
 				d.checkVirtualColumn(r, r.Columns[i])
 			}
 		}
@@ -88,4 +89,41 @@ func errGeneratedKind(parent, child *catalog.Column) *pgerr.Error {
 	words := map[byte]string{'s': "STORED", catalog.Virtual: "VIRTUAL"}
 	return pgerr.New(pgerr.DatatypeMismatch, "column \"%s\" inherits from generated column of different kind", parent.Name).
 		WithDetail("Parent column is %s, child column is %s.", words[parent.Generated], words[child.Generated])
+}
+
+// recheckVirtual defines a virtual column that is new or gives other values, and tests the rows against its constraints.
+func (t *alteration) recheckVirtual(c *catalog.Column) {
+	if t.define(); c.NotNull {
+		t.requireValues(c, t.r.Physical)
+	}
+	for _, k := range t.r.Constraints {
+		if k.Kind == catalog.Check && slices.Contains(k.Columns, c.Num) {
+			t.enforce(k)
+		}
+	}
+}
+
+// setVirtualExpression is what follows from SET EXPRESSION of a virtual column.
+func (t *alteration) setVirtualExpression(c *catalog.Column) {
+	refuse := func(tables string) {
+		t.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "ALTER TABLE / SET EXPRESSION is not supported for virtual generated columns in tables %s", tables).
+			WithDetail("Column \"%s\" of relation \"%s\" is a virtual generated column.", c.Name, t.r.Name))
+	}
+	if slices.ContainsFunc(t.r.Constraints, func(k *catalog.Constraint) bool { return k.Kind == catalog.Check }) {
+		refuse("with check constraints")
+	} else if len(t.names.Catalog.Published(t.r.OID)) > 0 {
+		refuse("that are part of a publication")
+	}
+	t.recheckVirtual(c)
+}
+
+// retypeVirtual is ALTER COLUMN TYPE of a virtual column.
+func (t *alteration) retypeVirtual(c *catalog.Column, oid types.OID, typmod int32, domain types.OID, collation []string) {
+	if _, ok := t.analyzer.CoerceTo(t.storedValue(t.r, c.Default).x, oid, typmod, typeconv.Assignment, -1); !ok {
+		t.failf(-1, pgerr.DatatypeMismatch, "generation expression for column \"%s\" cannot be cast automatically to type %s", c.Name, t.names.TypeText(oid))
+	}
+	c.Type, c.Typmod, c.Domain = oid, typmod, domain
+	t.setCollation(c, domain, collation)
+	t.checkVirtualColumn(t.r, c)
+	t.recheckVirtual(c)
 }

@@ -66,7 +66,7 @@ const (
 func Bare(c *tree.Common, r *tree.Entry, x tree.Expr, in Place) (sql string, constants int) {
 	e := newEmitter(c)
 	e.bare, e.place, e.tests = r, in, in == InCondition
-	e.expr(x)
+	e.expr(tree.Expanded(x))
 	return e.text(), e.constants
 }
 
@@ -75,7 +75,7 @@ func Qualified(c *tree.Common, r *tree.Entry, row string, x tree.Expr) string {
 	e := newEmitter(c)
 	e.bare, e.prefix = r, row
 	e.anchor = &rawExpr{write: func(e *emitter) { e.s(row, ".rowid") }}
-	e.expr(x)
+	e.expr(tree.Expanded(x))
 	return e.text()
 }
 
@@ -226,6 +226,10 @@ func (w *writer) float(f float64) {
 
 // column writes a reference to a column of a range table entry.
 func (e *emitter) column(r *tree.Entry, col int) {
+	if virtual := r.Columns[col].Virtual; virtual != nil {
+		e.expr(virtual())
+		return
+	}
 	if r.Columns[col].Hidden && r.Columns[col].Physical == tree.FoundColumn {
 		e.s("pg_row_updated(")
 		e.expr(tree.RowIDOf(r))

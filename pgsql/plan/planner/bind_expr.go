@@ -70,6 +70,9 @@ func (p *planner) groupKey(x tree.Expr) *expr.Expr {
 func (p *planner) bindNode(x tree.Expr) *expr.Expr {
 	switch x := x.(type) {
 	case *tree.Var:
+		if tree.IsVirtual(x) {
+			return p.bindVirtual(x)
+		}
 		if p.Binding != nil {
 			if n, bound := p.Binding.Column(x.Entry, x.Col); bound {
 				return p.parameter(n, x.OID)

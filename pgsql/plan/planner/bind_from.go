@@ -46,7 +46,7 @@ func (p *planner) bindLeaf(r *tree.Entry, nullable bool) (rows relation) {
 	case r.Kind == tree.RelationEntry && r.Relation.Kind == catalog.KindSequence:
 		rows = p.bindSequence(r)
 	case r.Kind == tree.RelationEntry:
-		rows = p.bindTable(r)
+		rows = p.bindTableLeaf(r, nullable)
 	case r.Kind == tree.FunctionEntry || r.Kind == tree.KeptEntry:
 		rows = p.bindFunctions(r)
 	case r.Kind == tree.CTEEntry && p.ctes[r.CTE] != nil:
@@ -211,7 +211,7 @@ func (p *planner) bindStored(s *scan, text string) *expr.Expr {
 	if tree.Contains(x, func(y tree.Expr) bool { v, ok := y.(*tree.Var); return ok && v.Entry != s.Entry }) {
 		return nil // it reads a column that only a child has
 	}
-	p.bindEntry(s.Entry, &binding{columns: slices.Clone(s.columns), make: s.make, table: s.tableEntry}) // so its columns do not count as used
+	p.bindEntry(s.Entry, &binding{columns: slices.Clone(s.columns), make: s.make, table: s.tableEntry, virtual: s.virtual}) // so its columns do not count as used
 	return p.bind(x)
 }
 

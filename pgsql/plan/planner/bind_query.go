@@ -39,6 +39,8 @@ type binding struct {
 	columns []*expr.Expr
 	make    func(column int) *expr.Expr
 	table   *tableEntry // nil for other entries
+	// virtual has the virtual generated columns of a table below an outer join, by their places.
+	virtual map[int]*expr.Expr
 }
 
 // level is a query that is being bound.

@@ -127,7 +127,11 @@ func (r *modifyTable) bindClause(p *planner) {
 func (r *modifyTable) bindOld(p *planner, columns []*catalog.Column) {
 	w := r.write
 	for _, c := range columns {
-		r.old = append(r.old, r.computing(p.bind(tree.VarOf(w.Target, c.Num))))
+		old := expr.Null.As(c.Type)
+		if !c.IsVirtual() {
+			old = p.bind(tree.VarOf(w.Target, c.Num))
+		}
+		r.old = append(r.old, r.computing(old))
 	}
 	if r.table = integer(int64(w.Target.Relation.OID)); w.Mark == nil {
 		return
@@ -187,6 +191,7 @@ func (r *modifyTable) bindChecks(p *planner, a *action) {
 
 // bindWritten gives the columns of an entry the slots in which the operator shows a row.
 func (p *planner) bindWritten(r *tree.Entry, columns []*catalog.Column) exec.RowSlots {
+	virtualColumns(r)
 	row := exec.RowSlots{Table: p.newSlot(), RowID: p.newSlot(), Found: p.newSlot()}
 	row.Columns, _ = p.newColumns(len(columns), func(i int) types.OID { return columns[i].Type })
 	p.bindEntry(r, &binding{columns: make([]*expr.Expr, len(r.Columns)), make: func(i int) *expr.Expr {

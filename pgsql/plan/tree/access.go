@@ -55,7 +55,9 @@ func Named(x Expr) Expr {
 // leaks tells whether a node may tell of what its operands read.
 func leaks(x Expr) bool {
 	switch x := x.(type) {
-	case *Var, *Const, *Param, *Bool, *NullTest, *BoolTest, *Collate, *SubVar:
+	case *Var:
+		return IsVirtual(x)
+	case *Const, *Param, *Bool, *NullTest, *BoolTest, *Collate, *SubVar:
 		return false
 	case *Op:
 		if compares(x.Op) {

@@ -58,6 +58,8 @@ func Given(x Expr, r *Entry, column func(i int) Expr) Expr {
 			return nil
 		case r.Columns[v.Col].Presence:
 			return NewInt(1, types.Int8OID)
+		case IsVirtual(v):
+			return Given(Expanded(v), r, column)
 		default:
 			return column(v.Col)
 		}

@@ -64,7 +64,9 @@ func VersionOf(columns []Expr, pos int) Expr {
 func RowVersion(r *Entry, pos int) Expr {
 	var columns []Expr
 	for i := range r.Columns {
-		if !r.Columns[i].Hidden {
+		if c := &r.Columns[i]; c.Virtual != nil { // as a trigger sees it
+			columns = append(columns, &Const{Base: Typed(c.OID, c.Typmod, pos)})
+		} else if !c.Hidden {
 			columns = append(columns, NewVar(r, i, pos))
 		}
 	}

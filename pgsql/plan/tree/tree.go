@@ -625,6 +625,8 @@ type Column struct {
 	Defined  *Definition // of such a column of type record: what these are
 	Presence bool        // never NULL in a row of the entry
 	Domain   types.OID   // that the column has, 0 for none: OID is the type that it is over
+	// Virtual returns the expression of a virtual generated column, over the same entry. It is nil for other columns.
+	Virtual func() Expr
 	// Collation is set where the entry has nothing else to tell it by (Collations.OfColumn).
 	Collation uint32
 }
