@@ -41,6 +41,13 @@ const (
 	RoleRules = V18
 	// InfiniteResults: the difference to an infinite timestamp, and an interval times infinity, are infinite intervals and no errors.
 	InfiniteResults = V18
+	// Inheritance: a partition shares the identity columns of its table, a child has its own expression for a generated column, and a
+	// partitioned table has an access method for its partitions.
+	Inheritance = V18
+	// Refusals: errors have the SQLSTATEs and the words of version 18, such as 23001 for RESTRICT. What 18 no longer allows is refused.
+	Refusals = V18
+	// SafePath: the functions that REFRESH MATERIALIZED VIEW, CREATE INDEX and REINDEX run see only pg_catalog and pg_temp.
+	SafePath = V18
 	// BareColumns: pg_get_viewdef leaves out the name of the table before the columns of a query that has only one.
 	BareColumns = V18
 	// ExplainDetails: EXPLAIN shows the definitions of windows, rows with two decimals, and with ANALYZE the buffers.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/emit"
@@ -225,11 +226,15 @@ func (t *alteration) identity(cmd *ast.AlterTableCmd) {
 		c.Identity, c.OwnedSequence = 0, 0
 	case ast.ATDropExpression:
 		if c.Generated == 0 {
+			kind := "stored generated"
+			if t.has(level.Definitions) {
+				kind = "generated"
+			}
 			if cmd.MissingOk {
-				t.names.Notice(pgerr.SuccessfulCompletion, "column \"%s\" of relation \"%s\" is not a stored generated column, skipping", c.Name, t.r.Name)
+				t.names.Notice(pgerr.SuccessfulCompletion, "column \"%s\" of relation \"%s\" is not a %s column, skipping", c.Name, t.r.Name, kind)
 				return
 			}
-			t.failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" is not a stored generated column", c.Name, t.r.Name)
+			t.failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" is not a %s column", c.Name, t.r.Name, kind)
 		}
 		if c.Generated == catalog.Virtual {
 			t.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "ALTER TABLE / DROP EXPRESSION is not supported for virtual generated columns").

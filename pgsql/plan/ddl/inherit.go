@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgwire/pgerr"
@@ -112,8 +113,10 @@ func (d *Planner) matchParent(child, parent *catalog.Relation) {
 		case c.Generated != 0 && own.Generated == 0:
 			d.failf(-1, pgerr.DatatypeMismatch, "column \"%s\" in child table must be a generated column", c.Name)
 		case c.Generated != 0 && own.Generated != c.Generated:
-			d.fail(-1, errGeneratedKind(c, own))
-		case c.Generated != 0 && !d.sameExpr(child, own.Default, c.Default):
+			d.fail(-1, errGeneratedKind(pgerr.DatatypeMismatch, c, own))
+		case c.Generated == 0 && own.Generated != 0 && d.has(level.Inheritance):
+			d.failf(-1, pgerr.DatatypeMismatch, "column \"%s\" in child table must not be a generated column", c.Name)
+		case c.Generated != 0 && !d.has(level.Inheritance) && !d.sameExpr(child, own.Default, c.Default):
 			d.failf(-1, pgerr.DatatypeMismatch, "column \"%s\" in child table has a conflicting generation expression", c.Name)
 		}
 		gainParent(&own.Heritage, child)

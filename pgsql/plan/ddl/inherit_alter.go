@@ -47,6 +47,9 @@ func (d *Planner) alterFamily(r *catalog.Relation, c *ast.AlterTableCmd, only bo
 		d.alter(r.OID).command(c)
 		d.repeatForChildren(r, c, only)
 	case ast.ATColumnDefault, ast.ATSetNotNull, ast.ATDropNotNull, ast.ATDropExpression, ast.ATAlterColumnType:
+		if c.Kind == ast.ATDropExpression && only && d.Edit.Children(r.OID) != nil {
+			d.failf(-1, pgerr.FeatureNotSupported, "ALTER TABLE / DROP EXPRESSION must be applied to child tables too")
+		}
 		d.checkNotInherited(r, c)
 		d.alter(r.OID).command(c)
 		d.repeatForChildren(r, c, only)
@@ -221,8 +224,6 @@ func (d *Planner) repeatForChildren(r *catalog.Relation, c *ast.AlterTableCmd, o
 			d.alter(table.OID).command(c)
 		case c.Kind == ast.ATAlterColumnType:
 			d.failf(-1, pgerr.InvalidTableDefinition, "type of inherited column \"%s\" must be changed in child tables too", c.Name)
-		case c.Kind == ast.ATDropExpression:
-			d.failf(-1, pgerr.FeatureNotSupported, "ALTER TABLE / DROP EXPRESSION must be applied to child tables too")
 		case c.Kind == ast.ATDropNotNull && r.Key != nil:
 			d.fail(-1, errOnlyRemoves())
 		case c.Kind == ast.ATSetNotNull && r.Key != nil && !table.Column(c.Name).NotNull:

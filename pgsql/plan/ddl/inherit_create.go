@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 )
@@ -107,7 +108,7 @@ func (d *Planner) columnOption(r *catalog.Relation, def *ast.ColumnDef) *catalog
 		d.failf(-1, pgerr.UndefinedColumn, "column \"%s\" does not exist", def.Name)
 	case declares(def, ast.ConstraintIdentity):
 		d.failf(-1, pgerr.FeatureNotSupported, "identity columns are not supported on %s", kind)
-	case declares(def, ast.ConstraintGenerated):
+	case declares(def, ast.ConstraintGenerated) && (r.OfType != 0 || !d.has(level.Inheritance)):
 		d.failf(-1, pgerr.FeatureNotSupported, "generated columns are not supported on %s", kind)
 	}
 	return c
@@ -165,7 +166,14 @@ func (d *Planner) checkInheritedDefault(r *catalog.Relation, from *catalog.Colum
 		other := d.Edit.Peek(oid).Column(from.Name)
 		return other != nil && other.Default != "" && other.Default != from.Default
 	})
-	switch {
+	switch own := r.Column(from.Name); {
+	case declares(def, ast.ConstraintGenerated) && d.has(level.Inheritance): // the child's expression goes first
+		if from.Generated == 0 {
+			d.fail(-1, pgerr.New(pgerr.InvalidColumnDefinition, "child column \"%s\" specifies generation expression", from.Name).
+				WithHint("A child table column cannot be generated unless its parent column is."))
+		} else if own.Generated != from.Generated {
+			d.fail(-1, errGeneratedKind(pgerr.InvalidColumnDefinition, from, own))
+		}
 	case from.Generated == 0 && differs && !declares(def, ast.ConstraintDefault):
 		d.fail(-1, pgerr.New(pgerr.InvalidColumnDefinition, "column \"%s\" inherits conflicting default values", from.Name).
 			WithHint("To resolve the conflict, specify a default explicitly."))

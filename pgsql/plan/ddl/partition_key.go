@@ -65,6 +65,13 @@ func (d *Planner) partitionKeyExpr(r *catalog.Relation, e *ast.IndexElem, n int)
 		written = &ast.ColumnRef{At: e.At, Names: []string{e.Name}}
 	}
 	x := d.analyzer.ExprIn(d.analyzer.RelationScope(r), written, analyze.InPartitionKey)
+	used := usedColumns(r, x)
+	for _, num := range used {
+		if c := r.ColumnByNum(num); c != nil && c.Generated != 0 {
+			d.fail(e.Pos(), pgerr.New(pgerr.InvalidObjectDefinition, "cannot use generated column in partition key").
+				WithDetail("Column \"%s\" is a generated column.", c.Name))
+		}
+	}
 	if t := types.ByOID(x.Type()); t == nil || t.Kind == 'p' {
 		d.failf(-1, pgerr.InvalidTableDefinition, "partition key column %d has pseudo-type %s", n, d.names.TypeText(x.Type()))
 	}
@@ -72,15 +79,8 @@ func (d *Planner) partitionKeyExpr(r *catalog.Relation, e *ast.IndexElem, n int)
 		d.fail(e.Pos(), pgerr.Unsupported("a whole row in a partition key is not supported").WithHint("Name its columns."))
 	}
 	d.checkImmutable(x, "functions in partition key expression must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
-	used := usedColumns(r, x)
 	if used == nil {
 		d.failf(-1, pgerr.InvalidObjectDefinition, "cannot use constant expression as partition key")
-	}
-	for _, num := range used {
-		if c := r.ColumnByNum(num); c.Generated != 0 {
-			d.fail(e.Pos(), pgerr.New(pgerr.InvalidObjectDefinition, "cannot use generated column in partition key").
-				WithDetail("Column \"%s\" is a generated column.", c.Name))
-		}
 	}
 	return x
 }

@@ -2,6 +2,7 @@ package ddl
 
 import (
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
@@ -77,3 +78,6 @@ func (d *Planner) needFormat(feature raftlog.Feature, what string) {
 func (d *Planner) refuseDuringUpgrade(what string) {
 	d.fail(-1, pgerr.Unsupported("%s is not supported during an upgrade", what).WithHint("Finish the upgrade of all nodes first."))
 }
+
+// has tells whether an item of the list in package level holds in the database.
+func (d *Planner) has(item level.Level) bool { return d.names.Catalog.Level.Has(item) }

@@ -85,9 +85,9 @@ func (d *Planner) checkVirtualColumn(r *catalog.Relation, c *catalog.Column) {
 }
 
 // errGeneratedKind is the error for a child's generated column of another kind than its parent's.
-func errGeneratedKind(parent, child *catalog.Column) *pgerr.Error {
+func errGeneratedKind(code string, parent, child *catalog.Column) *pgerr.Error {
 	words := map[byte]string{'s': "STORED", catalog.Virtual: "VIRTUAL"}
-	return pgerr.New(pgerr.DatatypeMismatch, "column \"%s\" inherits from generated column of different kind", parent.Name).
+	return pgerr.New(code, "column \"%s\" inherits from generated column of different kind", parent.Name).
 		WithDetail("Parent column is %s, child column is %s.", words[parent.Generated], words[child.Generated])
 }
 
