@@ -211,8 +211,10 @@ func (t *Transaction) spareValues(ctx context.Context, statement int) []raftlog.
 func (t *Transaction) fillsFrom(sequence uint32) bool {
 	return slices.ContainsFunc(t.held, func(w heldWrite) bool {
 		p := w.portal.Plan
-		return p.Kind != plan.Schema && p.Target != 0 &&
-			slices.ContainsFunc(p.Catalog.RelationByOID(p.Target).Columns, func(c *catalog.Column) bool { return c.OwnedSequence == sequence })
+		table := p.Catalog.RelationByOID(p.Target)
+		return p.Kind != plan.Schema && p.Target != 0 && slices.ContainsFunc(table.Columns, func(c *catalog.Column) bool {
+			return c.OwnedSequence == sequence || p.Catalog.IdentitySequence(table, c) == sequence
+		})
 	})
 }
 

@@ -224,7 +224,7 @@ func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 // copyDefaults lets each column of a row that has a default take it in the place of its parameter.
 func (a planner) copyDefaults(p *CopyPlan, columns []*catalog.Column, row []tree.Expr) {
 	for i, c := range columns {
-		if x := a.analyzer.Modifier().DefaultOf(c); !tree.IsNull(x) {
+		if x := a.analyzer.Modifier().DefaultOf(p.Relation, c); !tree.IsNull(x) {
 			p.Defaulted = append(p.Defaulted, i)
 			marked := &tree.Param{Base: tree.TypedBool(-1), Num: len(row) + len(p.Defaulted)}
 			row[i] = &tree.Case{Base: tree.Typed(c.Type, c.Typmod, -1), Whens: []tree.When{{When: marked, Then: x}}, Else: row[i]}

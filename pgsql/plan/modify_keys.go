@@ -218,7 +218,7 @@ func (c *changing) actionChange(act action, places []int, value func(slot int, o
 		case !act.sets(column) || change.Deletes:
 			continue
 		case act.kind() == 'd':
-			set.X = c.analyzer.Modifier().DefaultOf(column)
+			set.X = c.analyzer.Modifier().DefaultOf(act.Relation, column)
 		case act.kind() == 'n':
 			set.X = &tree.Const{Base: tree.Typed(column.Type, -1, -1)}
 		default:

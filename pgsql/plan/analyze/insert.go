@@ -106,7 +106,7 @@ func (m Modifier) selectValues(outer *Scope, p *tree.Insert, q *tree.Query) {
 	p.Source.Query, p.Values, p.Rows = q, p.Rows[0], nil
 	for i, x := range p.Values {
 		if x == nil {
-			p.Values[i] = m.DefaultOf(p.Columns[i])
+			p.Values[i] = m.DefaultOf(p.Target.Relation, p.Columns[i])
 		} else {
 			p.Values[i] = lowering{p.Source}.column(x)
 		}
@@ -198,7 +198,7 @@ func (m Modifier) insertSelect(outer *Scope, p *tree.Insert, s *ast.InsertStmt) 
 	p.Columns, p.Values = m.insertedRow(&Scope{parent: outer, clause: inInsertTarget}, p.Columns, s, xs)
 	for i, x := range p.Values {
 		if x == nil {
-			p.Values[i] = m.DefaultOf(p.Columns[i])
+			p.Values[i] = m.DefaultOf(p.Target.Relation, p.Columns[i])
 		}
 	}
 }
@@ -209,7 +209,7 @@ func (m Modifier) CompleteColumns(p *tree.Insert) {
 	for r, row := range p.Rows {
 		for i, x := range row {
 			if x == nil && p.Columns[i].Generated == 0 {
-				p.Rows[r][i] = m.DefaultOf(p.Columns[i])
+				p.Rows[r][i] = m.DefaultOf(p.Target.Relation, p.Columns[i])
 			}
 		}
 	}
@@ -220,16 +220,17 @@ func (m Modifier) CompleteColumns(p *tree.Insert) {
 		if c.Dropped || c.Generated != 0 || hasColumn(p.Columns, c) {
 			continue
 		}
+		identity := m.names.Catalog.IdentitySequence(p.Target.Relation, c) != 0
 		// SQLite would give a column with a missing value that one in the place of NULL.
-		if m.storedDefault(c) == "" && m.viewDefault(c) == "" && c.Identity == 0 && c.Missing == "" && c.Physical != p.Target.Relation.RowID {
+		if m.storedDefault(c) == "" && m.viewDefault(c) == "" && !identity && c.Missing == "" && c.Physical != p.Target.Relation.RowID {
 			continue
 		}
 		p.Columns = append(p.Columns, c)
 		for r := range p.Rows {
-			p.Rows[r] = append(p.Rows[r], m.DefaultOf(c))
+			p.Rows[r] = append(p.Rows[r], m.DefaultOf(p.Target.Relation, c))
 		}
 		if p.Source != nil {
-			p.Values = append(p.Values, m.DefaultOf(c))
+			p.Values = append(p.Values, m.DefaultOf(p.Target.Relation, c))
 		}
 	}
 	m.computeGenerated(p)
@@ -421,7 +422,7 @@ func (m Modifier) CopyWhere(p *tree.Insert, where ast.Expr) {
 	row := &tree.Query{Level: &tree.Level{}}
 	var columns []*catalog.Column
 	for _, c := range rel.LiveColumns() {
-		x := m.DefaultOf(c)
+		x := m.DefaultOf(p.Target.Relation, c)
 		if at := slices.Index(p.Columns, c); at >= 0 {
 			x = p.Rows[0][at]
 		}

@@ -35,15 +35,15 @@ func (a *Analyzer) Assign(x tree.Expr, c *catalog.Column, pos int) tree.Expr {
 	return y
 }
 
-// DefaultOf is the value that a column gets where none is given.
-func (m Modifier) DefaultOf(c *catalog.Column) tree.Expr {
-	switch {
+// DefaultOf is the value that a column of a table gets where none is given.
+func (m Modifier) DefaultOf(table *catalog.Relation, c *catalog.Column) tree.Expr {
+	switch sequence := m.names.Catalog.IdentitySequence(table, c); {
 	case m.viewDefault(c) != "":
 		m.checkGenerated(c, ast.OverrideNone)
 		return m.Assign(m.catalogExprIn(&Scope{}, m.viewDefault(c), InDefault), c, -1)
 	case m.into != nil && m.into.view != nil && m.into.view == m.ruledView && m.into.Relation != m.into.view: // its rules know nothing of the table
-	case c.Identity != 0 && c.OwnedSequence != 0:
-		return m.nextValue(c)
+	case sequence != 0:
+		return m.Assign(m.callNamed("nextval", []tree.Expr{tree.NewInt(int64(sequence), types.RegclassOID)}, -1), c, -1)
 	case c.Generated == 0 && m.storedDefault(c) != "":
 		return m.Assign(m.catalogExprIn(&Scope{}, m.storedDefault(c), InDefault), c, -1)
 	}
@@ -57,12 +57,6 @@ func (m Modifier) storedDefault(c *catalog.Column) string {
 		m.names.UseType(c.Domain)
 	}
 	return m.names.Catalog.DefaultOf(c)
-}
-
-// nextValue is nextval() of the sequence that an identity column owns.
-func (m Modifier) nextValue(c *catalog.Column) tree.Expr {
-	x := m.callNamed("nextval", []tree.Expr{tree.NewInt(int64(c.OwnedSequence), types.RegclassOID)}, -1)
-	return m.Assign(x, c, -1)
 }
 
 // catalogExprIn analyzes a stored expression as part of the given clause.

@@ -94,11 +94,11 @@ func (m Modifier) assignments(s *Scope, written *written, list []ast.ResTarget, 
 			} else if c.Generated != 0 {
 				continue
 			}
-			of := c
+			table, of := rel, c
 			if written.view != nil { // the default of its table is for INSERT only
-				of = written.view.Column(t.Name)
+				table, of = written.view, written.view.Column(t.Name)
 			}
-			out = append(out, tree.Assignment{Column: c, X: m.Assign(m.DefaultOf(of), c, -1)})
+			out = append(out, tree.Assignment{Column: c, X: m.Assign(m.DefaultOf(table, of), c, -1)})
 			continue
 		}
 		m.checkUpdatable(c)

@@ -90,7 +90,7 @@ func (t *alteration) fillColumn(column *catalog.Column) {
 func (t *alteration) defaultSQL(c *catalog.Column) string {
 	text := t.names.Catalog.DefaultOf(c)
 	if c.Identity != 0 {
-		text = catalog.NextvalDefault(c.OwnedSequence)
+		text = catalog.NextvalDefault(t.Edit.IdentitySequence(t.r, c))
 	}
 	s := t.analyzer.RelationScope(t.r)
 	if text == "" {
@@ -204,7 +204,9 @@ func (t *alteration) identity(cmd *ast.AlterTableCmd) {
 	c := t.column(t.r, cmd.Name)
 	switch cmd.Kind {
 	case ast.ATAddIdentity:
-		switch {
+		switch t.checkIdentityType(c); {
+		case !c.NotNull && t.r.NotNullOf(c) != nil:
+			t.fail(-1, errNotValid(t.r, t.r.NotNullOf(c)))
 		case !c.NotNull:
 			t.failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" must be declared NOT NULL before identity can be added", c.Name, t.r.Name)
 		case c.Identity != 0:
@@ -522,11 +524,7 @@ func (t *alteration) inTexts(num int16) bool {
 
 // retypeSequence makes an identity's sequence follow its column's type.
 func (t *alteration) retypeSequence(c *catalog.Column) {
-	switch c.Type {
-	case types.Int2OID, types.Int4OID, types.Int8OID:
-	default:
-		t.failf(-1, pgerr.InvalidParameterValue, "identity column type must be smallint, integer, or bigint")
-	}
+	t.checkIdentityType(c)
 	s := t.Edit.Relation(c.OwnedSequence).Sequence
 	low, high := typeBounds(s.Type)
 	newLow, newHigh := typeBounds(c.Type)

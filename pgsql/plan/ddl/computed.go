@@ -284,7 +284,7 @@ func (t *alteration) newRows(s *scanner, needed map[int16]bool, oneRow bool) (wi
 			all += ", " + s.sql(v) + " AS " + c.Physical
 		case t.old.ColumnByNum(c.Num) != nil:
 			plain += ", " + s.sql(v) + " AS " + c.Physical
-		case c.OwnedSequence != 0:
+		case c.OwnedSequence != 0 || c.Identity != 0:
 			t.fail(-1, pgerr.Unsupported("passing the values of new column \"%s\" to a function is not supported in the statement that makes its sequence", c.Name).
 				WithHint("Add the column in a statement of its own."))
 		case tree.IsVolatile(v.x):

@@ -275,11 +275,7 @@ func (t *newTable) checkOnce(c *catalog.Column, k *ast.Constraint, state *column
 
 // addIdentity makes the sequence of an identity column.
 func (t *newTable) addIdentity(c *catalog.Column, k *ast.Constraint) {
-	switch c.Type {
-	case types.Int2OID, types.Int4OID, types.Int8OID:
-	default:
-		t.failf(-1, pgerr.InvalidParameterValue, "identity column type must be smallint, integer, or bigint")
-	}
+	t.checkIdentityType(c)
 	name := ""
 	for _, e := range k.Options {
 		if names, ok := e.Arg.(ast.DefNames); ok && e.Name == "sequence_name" {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 )
@@ -43,6 +44,8 @@ func (d *Planner) alterFamily(r *catalog.Relation, c *ast.AlterTableCmd, only bo
 				WithHint("You may alter the constraint it derives from, instead."))
 		}
 		d.alterFamilyConstraint(r, *c, only)
+	case ast.ATAddIdentity, ast.ATSetIdentity, ast.ATDropIdentity:
+		d.alterIdentity(r, c, only)
 	case ast.ATSetStatistics, ast.ATSetStorage, ast.ATSetExpression:
 		d.alter(r.OID).command(c)
 		d.repeatForChildren(r, c, only)
@@ -80,7 +83,7 @@ func (d *Planner) passColumn(r *catalog.Relation, c *catalog.Column, only bool) 
 		switch own := child.Column(c.Name); {
 		case only:
 			d.failf(-1, pgerr.InvalidTableDefinition, "column must be added to child tables too")
-		case c.Identity != 0:
+		case c.Identity != 0 && (r.Key == nil || !d.has(level.Inheritance)):
 			d.failf(-1, pgerr.InvalidTableDefinition, "cannot recursively add identity column to table that has child tables")
 		case own != nil:
 			d.checkSameType(child, own, c)
@@ -89,8 +92,10 @@ func (d *Planner) passColumn(r *catalog.Relation, c *catalog.Column, only bool) 
 				d.addNotNull(child, own, &ast.Constraint{}, false, true)
 			}
 		default:
-			d.alter(child.OID).fillColumn(d.copyColumn(child, asInherited(r, c)))
-			d.passColumn(child, child.Column(c.Name), false)
+			own = d.copyColumn(child, asInherited(r, c))
+			own.Identity = c.Identity
+			d.alter(child.OID).fillColumn(own)
+			d.passColumn(child, own, false)
 		}
 	}
 }
@@ -200,7 +205,7 @@ func (d *Planner) checkNotInherited(r *catalog.Relation, c *ast.AlterTableCmd) {
 		}
 	case c.Kind == ast.ATDropExpression && column.Inherited > 0:
 		d.failf(-1, pgerr.InvalidTableDefinition, "cannot drop generation expression from inherited column")
-	case c.Kind == ast.ATDropNotNull && r.Bound != nil && d.Edit.Peek(r.Parents[0]).Column(c.Name).NotNull:
+	case c.Kind == ast.ATDropNotNull && r.Bound != nil && column.Identity == 0 && d.Edit.Peek(r.Parents[0]).Column(c.Name).NotNull:
 		d.failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" is marked NOT NULL in parent table", c.Name)
 	}
 }

@@ -17,6 +17,9 @@ func (d *Planner) beginChild(r *catalog.Relation, s *ast.CreateStmt) {
 		if parent.Key == nil {
 			d.failf(-1, pgerr.InvalidObjectDefinition, "\"%s\" is not partitioned", parent.Name)
 		}
+		if slices.ContainsFunc(s.Columns, func(def *ast.ColumnDef) bool { return declares(def, ast.ConstraintIdentity) }) {
+			d.failf(-1, pgerr.FeatureNotSupported, "identity columns are not supported on partitions")
+		}
 		d.checkPartitionPersistence(r, parent, "create")
 		d.placePartition(r, parent, s.Bound)
 	}

@@ -204,8 +204,7 @@ func (d *Planner) mergeNotNull(r *catalog.Relation, k *catalog.Constraint, def *
 		d.fail(-1, refuse("cannot change NO INHERIT status of NOT NULL constraint \"%s\" on relation \"%s\"", k.Name, r.Name).
 			WithHint("You might need to make the existing constraint inheritable using ALTER TABLE ... ALTER CONSTRAINT ... INHERIT."))
 	case !k.Validated && !def.NotValid:
-		d.fail(-1, refuse("incompatible NOT VALID constraint \"%s\" on relation \"%s\"", k.Name, r.Name).
-			WithHint("You might need to validate it using ALTER TABLE ... VALIDATE CONSTRAINT."))
+		d.fail(-1, errNotValid(r, k))
 	case fromParent:
 	case def.Name != "" && k.Name != "" && def.Name != k.Name:
 		d.fail(-1, refuse("cannot create not-null constraint \"%s\" on column \"%s\" of table \"%s\"", def.Name, def.Columns[0], r.Name).
@@ -213,6 +212,11 @@ func (d *Planner) mergeNotNull(r *catalog.Relation, k *catalog.Constraint, def *
 	default:
 		k.Name, k.NotLocal = cmp.Or(k.Name, def.Name), false
 	}
+}
+
+func errNotValid(r *catalog.Relation, k *catalog.Constraint) *pgerr.Error {
+	return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "incompatible NOT VALID constraint \"%s\" on relation \"%s\"", k.Name, r.Name).
+		WithHint("You might need to validate it using ALTER TABLE ... VALIDATE CONSTRAINT.")
 }
 
 // validateNotNull is VALIDATE CONSTRAINT.
@@ -238,7 +242,7 @@ func (d *Planner) validateNotNull(r *catalog.Relation, c *catalog.Column, only b
 // dropFamilyNotNull is DROP NOT NULL, and DROP CONSTRAINT.
 func (d *Planner) dropFamilyNotNull(r *catalog.Relation, c *catalog.Column, only bool) {
 	k := r.NotNullOf(c)
-	if k != nil && k.Inherited > 0 {
+	if k != nil && k.Inherited > 0 && c.Identity == 0 {
 		d.failf(-1, pgerr.InvalidTableDefinition, "cannot drop inherited constraint \"%s\" of relation \"%s\"", k.Name, r.Name)
 	}
 	t := d.alter(r.OID)

@@ -52,6 +52,7 @@ func (d *Planner) confinePartition(oid uint32, message string) {
 func (d *Planner) furnishPartition(r, parent *catalog.Relation) {
 	r.HasTriggers = r.HasTriggers || len(d.names.Catalog.ReferringTo(parent)) > 0
 	d.checkForeignPartition(r, parent)
+	d.shareIdentities(r, parent)
 	for _, i := range parent.Indexes {
 		if r.Foreign == nil {
 			d.takeIndex(r, parent, i)
@@ -89,6 +90,7 @@ func (d *Planner) attachPartition(parent *catalog.Relation, c *ast.AlterTableCmd
 	}
 	d.checkCircle(r, parent)
 	d.checkPartitionPersistence(r, parent, "attach")
+	d.checkNoIdentity(r)
 	for _, column := range r.LiveColumns() {
 		if parent.Column(column.Name) == nil {
 			d.fail(-1, pgerr.New(pgerr.DatatypeMismatch, "table \"%s\" contains column \"%s\" not found in parent \"%s\"", r.Name, column.Name, parent.Name).

@@ -84,6 +84,7 @@ func (d *Planner) releasePartition(r, parent *catalog.Relation) {
 	bound := r.Bound
 	disown(r, parent)
 	r.Bound, r.Detaching = nil, false
+	d.unshareIdentities(r)
 	for _, i := range r.Indexes {
 		i.Parent = 0
 	}
