@@ -158,7 +158,7 @@ type Relation struct {
 	RowSecurity RowSecurity
 	Tunings     Tunings
 	Tablespace  uint32 // 0 for that of the database
-	Method      uint32 // the user-defined access method of a table, else 0
+	Method      uint32 // the user-defined access method of a table, or any that a partitioned one names; else 0
 	// ReplicaIdentity is relreplident, 0 for the default.
 	ReplicaIdentity byte
 	// KeysDisabled tells that DISABLE TRIGGER ALL keeps writes to the table from checking foreign keys, at either end, and

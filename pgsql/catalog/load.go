@@ -267,7 +267,7 @@ func (l *loader) class(v []types.Value) (*Relation, error) {
 	if r.KeysDisabled = v[16].Int64() == keysDisabledMultiXact; r.Stored() && r.Foreign == nil && charOf(v[15]) != 'd' {
 		r.ReplicaIdentity = charOf(v[15])
 	}
-	if method := oidOf(v[21]); r.Stored() && method != HeapAccessMethodOID {
+	if method := oidOf(v[21]); r.Stored() && (method != HeapAccessMethodOID || charOf(v[6]) == kindPartitioned) {
 		r.Method = method
 	}
 	if r.Kind == KindMatview {

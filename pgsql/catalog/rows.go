@@ -170,7 +170,7 @@ func (w *rowWriter) class(r *Relation) {
 	if r.Key != nil && r.Index != nil {
 		kind, filenode, pages = kindPartitionedIndex, 0, 0
 	} else if r.Key != nil {
-		kind, filenode, am = kindPartitioned, 0, 0
+		kind, filenode, am = kindPartitioned, 0, r.Method
 	} else if r.Foreign != nil {
 		kind, filenode, am, identity = kindForeign, 0, 0, 'n'
 	}
@@ -188,7 +188,7 @@ func (w *rowWriter) class(r *Relation) {
 		number(checks), flag(r.View != nil || r.HasRules), flag(r.HasTriggers), flag(r.HasSubclass),
 		flag(r.RowSecurity.Enabled), flag(r.RowSecurity.Forced), flag(r.View == nil || !r.View.Empty),
 		char(identity), flag(r.isPartition()), zero, zero, number(multiXact), null, textArray(r.Options), expr(r.Bound.text()))
-	if r.Stored() && r.Method != 0 {
+	if r.Stored() && r.Method >= FirstUserOID {
 		w.depend(PgClassOID, r.OID, 0, PgAmOID, r.Method, 0, 'n')
 	}
 	if r.OfType != 0 {

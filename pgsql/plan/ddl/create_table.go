@@ -59,7 +59,7 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
 	t.setDefaults()
 	d.completeChild(t.r, s)
 	d.placeTable(t.r, s.Tablespace)
-	d.setTableMethod(t.r, s.AccessMethod)
+	d.setTableMethod(t.r, cmp.Or(s.AccessMethod, d.methodOfParent(t.r)))
 	t.addConstraints()
 	d.childCreated(t.r)
 	if d.materialized != nil {
@@ -71,7 +71,7 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
 
 // checkCreateForm refuses the forms of CREATE TABLE that are not there.
 func (d *Planner) checkCreateForm(s *ast.CreateStmt) {
-	if s.PartitionBy != nil && s.AccessMethod != "" {
+	if s.PartitionBy != nil && s.AccessMethod != "" && !d.has(level.Inheritance) {
 		d.failf(-1, pgerr.FeatureNotSupported, "specifying a table access method is not supported on a partitioned table")
 	}
 	if s.PartitionBy != nil && s.Rel.Persistence == ast.Unlogged && d.names.Catalog.Level.Has(level.Definitions) {

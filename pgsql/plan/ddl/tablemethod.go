@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -45,11 +46,12 @@ func (d *Planner) findAccessMethod(name string, missingOk bool) *catalog.Entity 
 }
 
 // setTableMethod gives a table the access method that a statement names, or for "" that of default_table_access_method.
+// A partitioned table has one only where it is named.
 func (d *Planner) setTableMethod(r *catalog.Relation, name string) {
-	if show := d.names.Options.Setting; name == "" && show != nil {
+	if show := d.names.Options.Setting; name == "" && show != nil && r.Key == nil {
 		name, _ = show("default_table_access_method")
 	}
-	if r.Method = 0; name == "" || r.Key != nil || r.Foreign != nil {
+	if r.Method = 0; name == "" || r.Key != nil && !d.has(level.Inheritance) || r.Foreign != nil {
 		return
 	}
 	x, err := d.names.Catalog.TableMethodNamed(name)
@@ -57,15 +59,31 @@ func (d *Planner) setTableMethod(r *catalog.Relation, name string) {
 		d.fail(-1, err)
 	} else if x != nil {
 		r.Method = d.names.UseNamed(x).OID
+	} else if r.Key != nil {
+		r.Method = catalog.HeapAccessMethodOID
 	}
+}
+
+// methodOfParent returns the name of the access method that a new partition has from its table, or "".
+func (d *Planner) methodOfParent(r *catalog.Relation) string {
+	if r.Bound == nil {
+		return ""
+	}
+	method := d.Edit.Peek(r.Parents[0]).Method
+	if x := d.names.Catalog.Entity(method); x != nil {
+		return x.Name
+	} else if method == catalog.HeapAccessMethodOID {
+		return "heap"
+	}
+	return ""
 }
 
 // checkOneMethod refuses an ALTER TABLE that sets two access methods.
 func (d *Planner) checkOneMethod(cmds []ast.AlterTableCmd) {
-	name := ""
+	var first *ast.AlterTableCmd
 	for i := range cmds {
 		if c := &cmds[i]; c.Kind == ast.ATSetAccessMethod {
-			if name = cmp.Or(name, c.Name); name != c.Name {
+			if first = cmp.Or(first, c); first.Name != c.Name {
 				d.failf(-1, pgerr.FeatureNotSupported, "cannot have multiple SET ACCESS METHOD subcommands")
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/lookup"
@@ -27,7 +28,7 @@ func (d *Planner) tune(r *catalog.Relation, c *ast.AlterTableCmd) bool {
 	case ast.ATSetTablespace:
 		d.setTablespace(r, c.Name)
 	case ast.ATSetAccessMethod:
-		if r.Key != nil && c.Name != "heap" && c.Name != "" { // the dumps of PostgreSQL 17 and later may set heap
+		if r.Key != nil && !d.has(level.Inheritance) && c.Name != "heap" && c.Name != "" { // the dumps of PostgreSQL 17 and later may set heap
 			d.failf(-1, pgerr.WrongObjectType, "cannot change access method of a partitioned table")
 		}
 		d.setTableMethod(r, c.Name)
