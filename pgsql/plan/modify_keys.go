@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
@@ -244,7 +245,7 @@ func (r *Reference) Violation(cat *catalog.Catalog, table uint32, row []types.Va
 	}
 	if t.raw.Column = strings.Join(columns, ","); r.Referenced {
 		t.rel = r.Relation
-		return t.stillReferenced(r.Relation, cat.RelationByOID(table), r.Constraint)
+		return t.stillReferenced(r.Relation, cat.RelationByOID(table), r.Constraint, r.Always && cat.Level.Has(level.Refusals))
 	}
 	return t.foreignKey()
 }

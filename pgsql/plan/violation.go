@@ -98,7 +98,7 @@ func (st *Statement) Discreet(cat *catalog.Catalog, e *pgerr.Error) *pgerr.Error
 	}
 	bare := *e
 	bare.Detail = ""
-	if at := strings.LastIndex(e.Detail, ") is "); at >= 0 && e.Code == pgerr.ForeignKeyViolation {
+	if at := strings.LastIndex(e.Detail, ") is "); at >= 0 && (e.Code == pgerr.ForeignKeyViolation || e.Code == pgerr.RestrictViolation) {
 		bare.Detail = "Key" + e.Detail[at+1:]
 	}
 	if e.Code == pgerr.ExclusionViolation {
@@ -478,7 +478,7 @@ func (t *translation) foreignKey() *pgerr.Error {
 	t.rel = rel
 	referenced := t.cat.RelationByOID(k.RefRelation)
 	if t.raw.DataType == "referenced" {
-		return t.stillReferenced(rel, referenced, k)
+		return t.stillReferenced(rel, referenced, k, false)
 	}
 	e := t.base(pgerr.ForeignKeyViolation, "insert or update on table \"%s\" violates foreign key constraint \"%s\"", rel.Name, k.Name)
 	e.Constraint = k.Name
@@ -490,18 +490,21 @@ func (t *translation) foreignKey() *pgerr.Error {
 }
 
 // stillReferenced is the error of the referenced side; its key is named by the
-// referenced columns.
-func (t *translation) stillReferenced(rel, referenced *catalog.Relation, k *catalog.Constraint) *pgerr.Error {
+// referenced columns. restricts asks for the error that version 18 has for RESTRICT.
+func (t *translation) stillReferenced(rel, referenced *catalog.Relation, k *catalog.Constraint, restricts bool) *pgerr.Error {
+	code, what, is := pgerr.ForeignKeyViolation, "foreign key", "is still"
+	if restricts {
+		code, what, is = pgerr.RestrictViolation, "RESTRICT setting of foreign key", "is"
+	}
 	for k.Parent != 0 { // as it was declared
 		rel, k = t.cat.ConstraintByOID(k.Parent)
 	}
 	name := ddl.ForeignKeyName(t.cat, catalog.ForeignKeyRef{Relation: rel, Constraint: k}, referenced.OID)
-	e := t.base(pgerr.ForeignKeyViolation, "update or delete on table \"%s\" violates foreign key constraint \"%s\" on table \"%s\"",
-		referenced.Name, name, rel.Name)
+	e := t.base(code, "update or delete on table \"%s\" violates %s constraint \"%s\" on table \"%s\"", referenced.Name, what, name, rel.Name)
 	e.Schema, e.Table, e.Constraint = rel.SchemaName, rel.Name, name
 	columns := strings.Split(t.raw.Column, ",")
 	if text, ok := t.keyText(columns, columnNames(t.cat.RelationByOID(k.RefRelation), k.RefColumns)); ok {
-		e.Detail = "Key " + text + " is still referenced from table \"" + rel.Name + "\"."
+		e.Detail = "Key " + text + " " + is + " referenced from table \"" + rel.Name + "\"."
 	}
 	return e
 }
