@@ -231,6 +231,9 @@ func (d *Planner) addForeignKey(r *catalog.Relation, def *ast.Constraint, column
 		Validated: !def.NotValid && def.Enforced != ast.Off, NotEnforced: d.notEnforced(def), Period: def.Period,
 	}
 	k.Columns = d.foreignColumns(r, names)
+	if named := slices.Sorted(slices.Values(d.foreignColumns(ref, def.RefColumns))); len(slices.Compact(named)) < len(def.RefColumns) {
+		d.failf(-1, pgerr.InvalidForeignKey, "foreign key referenced-columns list must not contain duplicates")
+	}
 	if !d.referencedTemporalKey(ref, def, k) {
 		d.referencedKey(ref, def, k)
 	}

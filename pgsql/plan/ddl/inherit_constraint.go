@@ -127,12 +127,18 @@ func (d *Planner) takeForeignKey(r, parent *catalog.Relation, k *catalog.Constra
 	}
 	columns, set := r.Renumber(parent, k.Columns), r.Renumber(parent, k.SetColumns)
 	for _, own := range r.Constraints {
-		if own.Parent == 0 && (own.Validated || !k.Validated) && own.NotEnforced == k.NotEnforced &&
+		if own.Parent == 0 && (own.Validated || d.has(level.Inheritance)) &&
 			own.RefRelation == k.RefRelation && own.Match == k.Match &&
 			slices.Equal(own.Columns, columns) && slices.Equal(own.SetColumns, set) && slices.Equal(own.RefColumns, k.RefColumns) &&
 			own.OnDelete == k.OnDelete && own.OnUpdate == k.OnUpdate && own.Deferrable == k.Deferrable && own.Deferred == k.Deferred {
+			if own.NotEnforced != k.NotEnforced {
+				d.failf(-1, pgerr.InvalidObjectDefinition, "constraint \"%s\" enforceability conflicts with constraint \"%s\" on relation \"%s\"", k.Name, own.Name, r.Name)
+			}
 			own.Parent, own.Heritage = k.OID, inherited
 			d.Edit.Relation(k.RefRelation) // its plans have the actions
+			if k.Validated && !own.Validated {
+				d.alterFamilyConstraint(r, ast.AlterTableCmd{Kind: ast.ATValidateConstraint, Name: own.Name}, false)
+			}
 			return
 		}
 	}
@@ -142,7 +148,11 @@ func (d *Planner) takeForeignKey(r, parent *catalog.Relation, k *catalog.Constra
 		for _, num := range columns {
 			names = append(names, r.ColumnByNum(num).Name)
 		}
-		own.Name = d.constraintName(r, keyNames(names), "fkey")
+		name := k.Name
+		for n := 0; d.constraintNameTaken(r, name); n++ {
+			name = numberedKeyName(d.names.Catalog, r, k.Name, names, n)
+		}
+		own.Name = name
 	}
 	d.alterRows(r, func(t *alteration) { t.enforce(own) })
 	for _, partition := range d.partitions(r) {

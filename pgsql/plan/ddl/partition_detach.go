@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgwire/pgerr"
@@ -139,10 +140,21 @@ func ForeignKeyName(cat *catalog.Catalog, ref catalog.ForeignKeyRef, table uint3
 		columns = append(columns, r.ColumnByNum(num).Name)
 	}
 	name, left := k.Name, slices.IndexFunc(partitions, func(p *catalog.Relation) bool { return p.OID == table })
-	for n, label := 0, "fkey"; left >= 0; n, label = n+1, "fkey"+strconv.Itoa(n+1) {
-		if name = catalog.DerivedName(r.Name, keyNames(columns), label); !cat.ConstraintNameTaken(r.Schema, name) {
+	for n := 0; left >= 0; n++ {
+		if name = numberedKeyName(cat, r, k.Name, columns, n); !cat.ConstraintNameTaken(r.Schema, name) {
 			left--
 		}
 	}
 	return name
+}
+
+// numberedKeyName is choice number n, from 0, for the name of a constraint that a partition brings for a declared foreign key.
+func numberedKeyName(cat *catalog.Catalog, r *catalog.Relation, declared string, columns []string, n int) string {
+	switch {
+	case cat.Level.Has(level.Inheritance):
+		return catalog.DerivedName(declared, "", strconv.Itoa(n+1))
+	case n == 0:
+		return catalog.DerivedName(r.Name, keyNames(columns), "fkey")
+	}
+	return catalog.DerivedName(r.Name, keyNames(columns), "fkey"+strconv.Itoa(n))
 }
