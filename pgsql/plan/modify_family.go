@@ -31,6 +31,7 @@ type Member struct {
 	Places []int // that the columns of the statement's table have in its rows
 
 	Leave, Arrive *RowChange // DELETE and INSERT of a row that UPDATE moves; nil where none may
+	Pinned        error      // why no row can leave, or nil
 }
 
 // Route finds the partition of a new row.
@@ -215,6 +216,7 @@ func (c *changing) member(table *catalog.Relation, gives func(*catalog.Column) b
 	if moves {
 		all := func(*catalog.Column) bool { return true }
 		m.Leave, m.Arrive = c.stored(table, catalog.OnDelete, all).RowChange, c.stored(table, catalog.OnInsert, all).RowChange
+		m.Pinned = c.pinned(table)
 	}
 	s := &analyze.Scope{}
 	own.target = c.analyzer.RelationEntry(s, table)
@@ -227,6 +229,19 @@ func (c *changing) member(table *catalog.Relation, gives func(*catalog.Column) b
 		own.find("columns", q, func(i int) bool { return !slices.Contains(m.Places, i) })
 	}
 	return m
+}
+
+// pinned is Member.Pinned. A foreign key to a table between a partition and the statement's table would take a move for a deletion.
+func (c *changing) pinned(table *catalog.Relation) error {
+	cat := c.names.Catalog
+	for above := cat.RelationByOID(table.Parents[0]); above.OID != c.Relation.OID; above = cat.RelationByOID(above.Parents[0]) {
+		if slices.ContainsFunc(cat.ReferencingForeignKeys(above.OID), func(ref catalog.ForeignKeyRef) bool { return !ref.Constraint.NotEnforced }) {
+			return pgerr.New(pgerr.FeatureNotSupported, "cannot move tuple across partitions when a non-root ancestor of the source partition is directly referenced in a foreign key").
+				WithDetail("A foreign key points to ancestor \"%s\" but not the root ancestor \"%s\".", above.Name, c.Relation.Name).
+				WithHint("Consider defining the foreign key on table \"%s\".", c.Relation.Name)
+		}
+	}
+	return nil
 }
 
 // below returns the index of a partition that is attached to one of the statement's table; 0 stays.

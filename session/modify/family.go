@@ -130,8 +130,8 @@ func (r *run) move(e event, homeless error) error {
 	e.RowChange = named.Members[e.Relation.OID].Leave
 	if goesOn, err := r.beforeRow(e); err != nil || !goesOn {
 		return err
-	} else if homeless != nil {
-		return homeless
+	} else if err := cmp.Or(homeless, named.Members[e.Relation.OID].Pinned); err != nil {
+		return err
 	}
 	if err := r.tx.Leaves(r.ctx, e.Relation.OID, e.row().Place); err != nil {
 		return err
