@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
@@ -20,10 +21,13 @@ type restriction struct {
 	deferred int // triggers that waited before it
 }
 
-// restricted runs an operation as the owner of a relation.
+// restricted runs an operation as the owner of a relation, and from level 18 on with a safe search path.
 func (s *Session) restricted(owner uint32, operation func() error) error {
 	settings, base, outside := s.client.Settings(), s.client.Base(), s.calls.restriction
 	restore := s.actAs(owner)
+	if cat, _ := s.authority(); cat.Level.Has(level.SafePath) {
+		s.client.Use(s.client.Settings().Override("search_path", "pg_catalog, pg_temp"), base)
+	}
 	s.calls.restriction = &restriction{deferred: s.client.DeferredTriggers()}
 	defer func() {
 		s.calls.restriction = outside

@@ -2,6 +2,7 @@ package analyze
 
 import (
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgwire/pgerr"
@@ -60,6 +61,14 @@ func New(sql string, opt lookup.Options, mode Mode) *Analyzer {
 	a := &Analyzer{names: names, prints: mode&Printing != 0, sent: mode&Statement != 0, path: names.Options.SearchPath}
 	a.declareParams(opt.ParamTypes)
 	return a
+}
+
+// UseSafePath has the bodies of functions analyzed as a command of maintenance runs them: from level 18 on, they see nothing of the
+// session's search path.
+func (a *Analyzer) UseSafePath() {
+	if a.names.Catalog.Level.Has(level.SafePath) {
+		a.path = catalog.NamedPath([]string{"pg_catalog", catalog.TemporaryAlias}, catalog.OwnTemporary(a.path))
+	}
 }
 
 // Names returns what looks up the names of the text, and has what analysis has found.

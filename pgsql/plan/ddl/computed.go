@@ -86,6 +86,7 @@ func (d *Planner) Recompute(table uint32) *Change {
 	if d.names.Catalog.RelationByOID(table) == nil {
 		return d.Nothing()
 	}
+	d.analyzer.UseSafePath()
 	d.alter(table).reindexes = true
 	return d.Finish()
 }

@@ -32,6 +32,7 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *Change {
 		return d.Nothing()
 	}
 	r := d.Edit.Relation(found.OID)
+	d.analyzer.UseSafePath()
 	index := d.readIndex(r, s)
 	if taken {
 		d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Name)

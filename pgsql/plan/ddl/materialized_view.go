@@ -34,6 +34,7 @@ func (d *Planner) RefreshMaterializedView(s *ast.RefreshMatViewStmt) *Change {
 	if !s.WithNoData {
 		d.names.Does(effect.Inserts)
 		c.Role = r.Owner
+		d.analyzer.UseSafePath()
 		d.names.AsRole(r.Owner, func() { c.Fill = d.fill(r, d.analyzer.RefreshQuery(r.View.SQL)) })
 	}
 	return c

@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/lookup"
@@ -26,6 +27,10 @@ func (d *Planner) CreateTableAs(s *ast.CreateTableAsStmt) *Change {
 	sel, ok := s.Query.(*ast.SelectStmt)
 	if !ok {
 		d.failf(-1, pgerr.WrongObjectType, "prepared statement is not a SELECT")
+	}
+	refreshes := s.MatView && !s.Into.WithNoData && d.has(level.SafePath) // it is filled as by REFRESH
+	if refreshes {
+		d.analyzer.UseSafePath()
 	}
 	q := d.analyzer.Query(&analyze.Scope{}, sel)
 	d.analyzer.ParamTypes()
@@ -59,7 +64,9 @@ func (d *Planner) CreateTableAs(s *ast.CreateTableAsStmt) *Change {
 	}
 	rel := newRelation(d.names.Catalog, c.Catalog, c.Changed, s.Into.Rel)
 	d.names.Does(effect.Inserts)
-	c.Fill, c.Counts = d.fill(rel, q), true
+	if c.Fill, c.Counts = d.fill(rel, q), true; refreshes {
+		c.Role = rel.Owner
+	}
 	return c
 }
 

@@ -16,6 +16,7 @@ func (d *Planner) Upkeep(s *ast.UpkeepStmt) *Change {
 		return d.Nothing()
 	}
 	d.renumber(s.Renumbered...)
+	d.analyzer.UseSafePath()
 	d.reindex(r, s.Reindexed)
 	if s.Rows != nil {
 		d.add(emit.Op{SQL: "UPDATE pg_class SET reltuples = ?2 WHERE oid = ?1", Params: []types.Value{types.IntValue(int64(r.OID)), types.FloatValue(float64(float32(*s.Rows)))}})
