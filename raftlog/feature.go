@@ -59,6 +59,7 @@ const (
 	Slots                 // databases have replication slots, and a change stream
 	MoreFunctions         // functions may be in the language internal or set a role, and some more of PostgreSQL's own exist
 	BRINTrees             // a new BRIN index over columns is kept as a b-tree
+	ShapeKeys             // a new GiST or SP-GiST index has keys for points, boxes, circles and polygons
 	PatternBrackets       // a brace that begins no bound is a character of a regular expression, and brackets of SIMILAR TO nest
 	Vectors               // the extension vector can be installed
 	SmallExtensions       // the extensions moddatetime and tsm_system_rows can be installed
@@ -111,6 +112,7 @@ var formats = [featureCount]Version{
 	Slots:                 Version7,
 	MoreFunctions:         Version7,
 	BRINTrees:             Version7,
+	ShapeKeys:             Version7,
 	PatternBrackets:       Version7,
 	Vectors:               Version7,
 	SmallExtensions:       Version7,

@@ -280,7 +280,8 @@ type Index struct {
 	NullsNotDistinct bool
 	Deferrable       bool        // backs a deferrable constraint: indimmediate is false
 	Where            string      // PostgreSQL expression text of a partial index
-	BRINTree         bool        // it is a BRIN index that is kept as a b-tree
+	BRINTree         bool        // it is a BRIN index, or an SP-GiST index of a text, that is kept as a b-tree
+	Shapes           bool        // of an inverted one: it has its keys of geometric types
 	Method           string      // "btree", "hash", ...
 	Inverted         bool        // Physical is a table (inverted.go)
 	Computed         bool        // its expressions and its predicate are hidden columns (computed.go)

@@ -344,6 +344,7 @@ func (e *Edit) NewIndex(r *Relation, index *Index) *Index {
 		fillIndexColumn(r, index, i)
 	}
 	index.Inverted = index.Invertible()
+	index.Shapes = index.Shapes && index.Inverted
 	r.Indexes, r.HadIndexes = append(r.Indexes, index), false
 	return index
 }

@@ -11,6 +11,7 @@ const (
 	computedInvertedForm = 4
 	stopsEarlyForm       = 5
 	brinTreeForm         = 6
+	shapesForm           = 7
 
 	exactForm = 8 // is added to another
 )
@@ -19,6 +20,8 @@ const (
 func (i *Index) form(plain int) int {
 	form := plain
 	switch {
+	case i.Shapes:
+		form = shapesForm
 	case i.Inverted && i.Computed:
 		form = computedInvertedForm
 	case i.Inverted:
@@ -40,7 +43,8 @@ func (i *Index) form(plain int) int {
 func (i *Index) readForm(relpages int64) {
 	form := relpages % exactForm
 	i.Exact = relpages%IndexForms >= exactForm
-	i.Inverted = form == invertedForm || form == computedInvertedForm
+	i.Shapes = form == shapesForm
+	i.Inverted = form == invertedForm || form == computedInvertedForm || i.Shapes
 	i.Computed = form == computedForm || form == computedInvertedForm
 	i.StopsEarly, i.BRINTree = form == stopsEarlyForm, form == brinTreeForm
 }

@@ -6,12 +6,16 @@ import (
 	"strings"
 
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/builtin/inverted"
 	"polyreme/pgsql/builtin/nearest"
 	"polyreme/pgsql/types"
 )
 
 // InvertedAs returns the type as which an inverted index has the values of a column, 0 where it has them not.
-func (key IndexColumn) InvertedAs() types.OID {
+func (i *Index) InvertedAs(key IndexColumn) types.OID {
+	if inverted.IsShape(key.Type) && !i.Shapes {
+		return 0
+	}
 	return builtin.InvertedAs(cmp.Or(OpClassByOID(key.OpClass), &OpClass{}).Name, key.Type)
 }
 
@@ -27,12 +31,19 @@ func (i *Index) NearestClass() *nearest.Class {
 // Invertible tells whether a new index is to be an inverted one: a table of postings or of codes.
 func (i *Index) Invertible() bool {
 	return i.NearestClass() != nil || builtin.AccessMethodNamed(i.Method).Storage == builtin.AsPostings && i.Excludes == nil &&
-		slices.ContainsFunc(i.Columns, func(key IndexColumn) bool { return key.InvertedAs() != 0 })
+		slices.ContainsFunc(i.Columns, func(key IndexColumn) bool { return i.InvertedAs(key) != 0 })
 }
 
-// OrdersAsTree tells whether a b-tree can answer what a BRIN index is for: its keys are columns, which it compares or tests for equality.
+// HasShapes tells whether it is a GiST or SP-GiST index with a key of a geometric type.
+func (i *Index) HasShapes() bool {
+	return (i.Method == "gist" || i.Method == "spgist") && slices.ContainsFunc(i.Columns, func(key IndexColumn) bool { return inverted.IsShape(key.Type) })
+}
+
+// OrdersAsTree tells whether a b-tree can answer what a BRIN index, or an SP-GiST index of a text, is for: its keys are columns, which
+// it compares or tests for equality.
 func (i *Index) OrdersAsTree() bool {
-	return i.Method == "brin" && !slices.ContainsFunc(i.Columns, func(key IndexColumn) bool {
+	ofText := i.Method == "spgist" && len(i.Columns) == 1 && types.IsText(i.Columns[0].Type)
+	return (i.Method == "brin" || ofText) && !slices.ContainsFunc(i.Columns, func(key IndexColumn) bool {
 		return key.Num == 0 || strings.Contains(cmp.Or(OpClassByOID(key.OpClass), &OpClass{}).Name, "inclusion")
 	})
 }

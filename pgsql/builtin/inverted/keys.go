@@ -25,6 +25,8 @@ func ClassOf(oid types.OID) *Class {
 		return Documents(jsonKeys)
 	case oid == types.TsvectorOID:
 		return &Class{[]string{"@@"}, lexemes, textQuery}
+	case IsShape(oid):
+		return shapes(oid)
 	case types.RangeElem(oid) != 0:
 		return ranges(types.RangeElem(oid))
 	case t != nil && t.IsArray():

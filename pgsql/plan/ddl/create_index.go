@@ -56,6 +56,9 @@ func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Inde
 	}
 	if index.Method == "" {
 		index.Method = "btree"
+	} else if index.Method == "rtree" {
+		d.names.Notice(pgerr.SuccessfulCompletion, "substituting access method \"gist\" for obsolete method \"rtree\"")
+		index.Method = "gist"
 	}
 	d.checkMethod(index, s)
 	for i := range s.Elems {
@@ -77,6 +80,7 @@ func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Inde
 	index.Computed = d.indexOnClient(r, index)
 	index.StopsEarly = d.needsEarlyStop(r, index)
 	index.BRINTree = index.OrdersAsTree() && !index.Computed && !index.StopsEarly && d.names.Options.Format.Has(raftlog.BRINTrees)
+	index.Shapes = index.HasShapes() && !index.Computed && d.names.Options.Format.Has(raftlog.ShapeKeys)
 	return index
 }
 

@@ -103,7 +103,7 @@ func (v *Inversion) row(which string) string {
 func (v *Inversion) keepPostings(i *catalog.Index, value func(n int) string) {
 	args := v.columns[0]
 	for n, key := range i.Columns {
-		if oid := key.InvertedAs(); oid != 0 {
+		if oid := i.InvertedAs(key); oid != 0 {
 			args += fmt.Sprintf(", %d, %d, %s", n, oid, value(n))
 		}
 	}

@@ -110,7 +110,7 @@ func (c *scanCosting) orBitmap(x *expr.Expr, given []*expr.Expr) (all bitmap) {
 }
 
 // commuted has for the operators of inverted indexes those that say the same with the operands swapped.
-var commuted = map[string]string{"@>": "<@", "<@": "@>", "&&": "&&", "=": "=", "@@": "@@", "%": "%", "<%": "%>", "<<%": "%>>"}
+var commuted = map[string]string{"@>": "<@", "<@": "@>", "&&": "&&", "=": "=", "~=": "~=", "@@": "@@", "%": "%", "<%": "%>", "<<%": "%>>"}
 
 func (c *scanCosting) invertedBitmap(x *expr.Expr, given []*expr.Expr) bitmap {
 	operand, operator, value := x.Args[1], x.Name, x.Args[2]
@@ -122,10 +122,10 @@ func (c *scanCosting) invertedBitmap(x *expr.Expr, given []*expr.Expr) bitmap {
 	}
 	for _, ix := range c.indexesFor(c.p, given, true) {
 		for n, column := range ix.def.Columns {
-			if ix.keys[n].is(operand) && slices.Contains(builtin.InvertedOperators(column.InvertedAs()), operator) {
+			if ix.keys[n].is(operand) && slices.Contains(builtin.InvertedOperators(ix.def.InvertedAs(column)), operator) {
 				return bitmap{{
 					entries: c.rows * matchShare, cost: min(invertedCost, c.rows/10), index: ix, qual: x, value: value,
-					inverted: builtin.InvertedSearch{Column: n, Type: column.InvertedAs(), Operand: value.Type, Operator: operator},
+					inverted: builtin.InvertedSearch{Column: n, Type: ix.def.InvertedAs(column), Operand: value.Type, Operator: operator},
 				}}
 			}
 		}

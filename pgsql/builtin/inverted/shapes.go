@@ -1,0 +1,66 @@
+package inverted
+
+import (
+	"math"
+
+	"polyreme/pgsql/types"
+	"polyreme/pgsql/types/geometry"
+)
+
+// A geometric value has the keys of two ranges: the sides of the box around it. The operators that the class serves hold only for
+// values whose boxes overlap.
+
+var axes = [...]string{"x", "y"}
+
+// IsShape tells whether a type is one of the geometric ones that have a class.
+func IsShape(oid types.OID) bool {
+	return oid == types.PointOID || oid == types.BoxOID || oid == types.CircleOID || oid == types.PolygonOID
+}
+
+func shapes(of types.OID) *Class {
+	keys := func(v types.Value, meter *types.Meter) (keys []string, _ error) {
+		for i, side := range sides(of, v) {
+			from, to := side.places(0)
+			keys = append(keys, RangeKey(axes[i], from, to))
+		}
+		return keys, meter.Charge(KeyWork + len(v.Bytes))
+	}
+	return &Class{[]string{"@>", "<@", "&&", "~="}, keys, func(_ string, oid types.OID, v types.Value, meter *types.Meter) (q Query, _ error) {
+		if !IsShape(oid) {
+			return q, nil
+		}
+		for i, side := range sides(oid, v) {
+			from, to := side.places(side.tolerance())
+			q.Need, q.Of = q.Need+1, append(q.Of, Query{Need: 1, Of: Overlapping(axes[i], from, to)})
+		}
+		return q, meter.Charge(KeyWork + len(v.Bytes))
+	}}
+}
+
+// side is how far a value extends along an axis.
+type side struct{ low, high float64 }
+
+func sides(oid types.OID, v types.Value) [len(axes)]side {
+	if oid == types.CircleOID {
+		c := types.ShapeOf[geometry.Circle](v, nil)
+		return [...]side{{c.Center.X - c.Radius, c.Center.X + c.Radius}, {c.Center.Y - c.Radius, c.Center.Y + c.Radius}}
+	}
+	x := side{math.Inf(1), math.Inf(-1)}
+	y := x
+	for _, p := range types.ShapeOf[geometry.Path](v, nil).Points { // the other types are stored as their corners
+		x, y = side{min(x.low, p.X), max(x.high, p.X)}, side{min(y.low, p.Y), max(y.high, p.Y)}
+	}
+	return [...]side{x, y}
+}
+
+// tolerance is more than the distance at which the operators still take two values to touch.
+func (s side) tolerance() float64 { return 1e-5 + max(math.Abs(s.low), math.Abs(s.high))/1e12 }
+
+// places returns the ends, moved apart by a margin, as numbers in the same order. A side with a NaN is everywhere.
+func (s side) places(margin float64) (from, to uint64) {
+	low, high := s.low-margin, s.high+margin
+	if !(low <= high) {
+		return 0, math.MaxUint64
+	}
+	return types.FloatKey(low), types.FloatKey(high)
+}
