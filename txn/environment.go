@@ -135,6 +135,7 @@ func (c *Client) catalogFunctions(cat *catalog.Catalog) *catalog.Functions {
 		Query:   plan.PrintQuery, Body: plan.PrintBody, Writable: plan.Updatable, Collation: plan.ExprCollation,
 		Origins: plan.ViewOrigins,
 		Size:    c.relationSize,
+		Values:  func() *types.Env { return &c.settings.Env },
 	}
 	return &f.facts
 }

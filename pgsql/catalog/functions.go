@@ -24,6 +24,8 @@ type Functions struct {
 	// Body and Collation are the Printer's.
 	Body      func(c *Catalog, path []string, f *Function) string
 	Collation func(c *Catalog, r *Relation, text string) uint32
+	// Values is the Printer's.
+	Values func() *types.Env
 	// Writable is Updatable of a view.
 	Writable func(c *Catalog, view *Relation, column int16, byTriggers bool) int
 	// Origins returns for each column of a view the one that it shows as it is, or zeros.
@@ -55,7 +57,7 @@ func (f *Functions) path() []string {
 // printer returns a Printer for the search path.
 func (f *Functions) printer(path []string) *Printer {
 	c := f.Current()
-	p := &Printer{Catalog: c, Path: path}
+	p := &Printer{Catalog: c, Path: path, Values: f.Values}
 	if f.Expr != nil {
 		p.Expr = func(text string, pretty bool) string { return f.Expr(c, path, text, pretty) }
 	}

@@ -24,6 +24,8 @@ type Printer struct {
 	Body func(f *Function) string
 	// Collation returns that of a canonical expression over a table. Nil takes it for the default.
 	Collation func(r *Relation, text string) uint32
+	// Values returns the settings by which the session shows dates and times. Nil leaves them as the catalog has them.
+	Values func() *types.Env
 }
 
 // ExprText returns an expression of the catalog (a default, a check, ...) as
@@ -59,7 +61,7 @@ func (p *Printer) View(r *Relation, pretty bool) string {
 
 // showNames puts the names of types, functions and relations in the place of their numbers.
 func (p *Printer) showNames(text string) string {
-	return ReplaceRelations(p.showFunctions(p.showTypes(p.showCollations(p.showTextSearch(text)))), func(oid uint32) string {
+	return ReplaceRelations(p.showFunctions(p.showTypes(p.showCollations(p.showTextSearch(p.showTimes(text))))), func(oid uint32) string {
 		if r := p.Catalog.RelationByOID(oid); r != nil {
 			return p.Catalog.RelationName(r, p.Path)
 		}
