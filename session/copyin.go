@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgsql/types/charset"
@@ -100,9 +101,11 @@ func (s *Session) copyIn(ctx context.Context, p *portal, r *pgwire.Reply) error 
 	for i := range names {
 		names[i] = c.Columns[i].Name
 	}
+	options := copyOptions(c)
+	options.LoneMarker = p.Plan.Catalog.Level.Has(level.Refusals)
 	l := &copyLoader{
 		load: s.client.Load(&p.Portal), plan: c, from: cmp.Or(c.Encoding, r.Encoding), binary: c.Format == plan.CopyBinary,
-		decoder: copyfmt.NewDecoder(copyOptions(c), names), env: s.client.ValueEnv(p.Plan.Catalog),
+		decoder: copyfmt.NewDecoder(options, names), env: s.client.ValueEnv(p.Plan.Catalog),
 		notice: func(e *pgerr.Error) { s.notice(e, r) },
 	}
 	var received int64
@@ -186,7 +189,10 @@ func (l *copyLoader) take() error {
 	for {
 		fields, err := l.decoder.Next()
 		if err != nil {
-			return l.where(err, -1, nil)
+			if err := l.refuseLine(err, fields); err != nil {
+				return err
+			}
+			continue
 		}
 		if fields == nil {
 			return nil
@@ -200,6 +206,17 @@ func (l *copyLoader) take() error {
 			return err
 		}
 	}
+}
+
+// refuseLine is for a line that the decoder refuses. As in PostgreSQL, a bad value counts before the columns that are missing after
+// it, and so ON_ERROR may skip the line.
+func (l *copyLoader) refuseLine(err error, fields []copyfmt.Field) error {
+	for i := 0; i < len(fields) && len(fields) < len(l.plan.Columns); i++ {
+		if _, bad := l.value(i, fields[i]); bad != nil && !fields[i].IsDefault() {
+			return l.reject(bad, i, fields[i])
+		}
+	}
+	return l.where(err, -1, nil)
 }
 
 // add converts the fields of a row to parameters.

@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/emit"
@@ -150,6 +151,9 @@ func (a planner) copyTo(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	case catalog.KindTable, catalog.KindMatview:
 		if rel.Foreign != nil {
 			a.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot copy from foreign table \"%s\"", rel.Name).WithHint("Try the COPY (SELECT ...) TO variant."))
+		} else if rel.View != nil && rel.View.Empty {
+			a.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot copy from unpopulated materialized view \"%s\"", rel.Name).
+				WithHint("Use the REFRESH MATERIALIZED VIEW command."))
 		} else if rel.Key != nil {
 			a.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot copy from partitioned table \"%s\"", rel.Name).WithHint("Try the COPY (SELECT ...) TO variant."))
 		}
@@ -166,11 +170,12 @@ func (a planner) copyTo(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	q := &tree.Query{Level: &sc.Level, From: []tree.FromItem{&tree.FromEntry{Entry: r}}}
 	r.Access = a.names.Access(rel)
 	r.Access.Need(acl.Select)
-	r.Filter = a.analyzer.Policies(r).Using(analyze.PolicySelect, false)
 	for _, c := range a.copyColumns(rel, s.Columns) {
 		q.Targets = append(q.Targets, tree.Target{X: tree.Named(tree.VarOf(r, c.Num))})
 		p.Columns = append(p.Columns, describeColumn(rel, c))
 	}
+	a.names.Permit()
+	r.Filter = a.analyzer.Policies(r).Using(analyze.PolicySelect, false)
 	a.planQuery(st, q)
 }
 
@@ -389,17 +394,13 @@ func (o *copyOptions) finish() {
 		p.Null = o.null
 	}
 	p.Quote, p.Escape = '"', '"'
-	switch {
-	case !csv && o.quote != "":
-		o.failf(-1, pgerr.FeatureNotSupported, "COPY quote available only in CSV mode")
-	case !csv && o.escape != "":
-		o.failf(-1, pgerr.FeatureNotSupported, "COPY escape available only in CSV mode")
-	}
 	if o.quote != "" {
+		o.needCSV("quote")
 		p.Quote = o.oneByte(o.quote, "COPY quote must be a single one-byte character")
 		p.Escape = p.Quote
 	}
 	if o.escape != "" {
+		o.needCSV("escape")
 		p.Escape = o.oneByte(o.escape, "COPY escape must be a single one-byte character")
 	}
 	if p.Delimiter == '\n' || p.Delimiter == '\r' {
@@ -408,9 +409,7 @@ func (o *copyOptions) finish() {
 	if csv && p.Delimiter == p.Quote {
 		o.failf(-1, pgerr.InvalidParameterValue, "COPY delimiter and quote must be different")
 	}
-	p.ForceQuote = o.columns(o.forceQuote, "force quote", csv && !p.From, "COPY force quote available only in CSV mode")
-	p.ForceNot = o.columns(o.forceNot, "force not null", csv && p.From, "COPY force not null available only in CSV mode")
-	p.ForceNull = o.columns(o.nul, "force null", csv && p.From, "COPY force null available only in CSV mode")
+	p.ForceQuote, p.ForceNot, p.ForceNull = o.columns(o.forceQuote, false), o.columns(o.forceNot, true), o.columns(o.nul, true)
 }
 
 func (o *copyOptions) oneByte(s, message string) byte {
@@ -420,13 +419,29 @@ func (o *copyOptions) oneByte(s, message string) byte {
 	return s[0]
 }
 
-// columns resolves the list of a FORCE option.
-func (o *copyOptions) columns(d *ast.DefElem, _ string, allowed bool, message string) []bool {
+// needCSV refuses an option in another format.
+func (o *copyOptions) needCSV(name string) {
+	switch {
+	case o.plan.Format == CopyCSV:
+	case o.names.Catalog.Level.Has(level.Refusals):
+		o.failf(-1, pgerr.FeatureNotSupported, "COPY %s requires CSV mode", strings.ToUpper(name))
+	default:
+		o.failf(-1, pgerr.FeatureNotSupported, "COPY %s available only in CSV mode", strings.ReplaceAll(name, "_", " "))
+	}
+}
+
+// columns resolves the list of a FORCE option, which is one of COPY FROM or one of COPY TO.
+func (o *copyOptions) columns(d *ast.DefElem, from bool) []bool {
 	if d == nil {
 		return nil
 	}
-	if !allowed {
-		o.failf(-1, pgerr.FeatureNotSupported, "%s", message)
+	switch o.needCSV(d.Name); {
+	case from == o.plan.From:
+	case !o.names.Catalog.Level.Has(level.Refusals):
+		o.failf(-1, pgerr.FeatureNotSupported, "COPY %s only available using COPY %s", strings.ReplaceAll(d.Name, "_", " "), either(from, "FROM", "TO"))
+	default:
+		code := either(from, pgerr.InvalidParameterValue, pgerr.FeatureNotSupported)
+		o.failf(-1, code, "COPY %s cannot be used with COPY %s", strings.ToUpper(d.Name), either(from, "TO", "FROM"))
 	}
 	out := make([]bool, len(o.plan.Columns))
 	list, ok := d.Arg.(ast.DefList)

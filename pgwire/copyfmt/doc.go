@@ -39,6 +39,8 @@ type Options struct {
 	Header    Header
 	Quote     byte
 	Escape    byte
+	// LoneMarker has the text format refuse the end-of-data marker within a line.
+	LoneMarker bool
 	// Of CSV, one for each column, or nil for none.
 	ForceQuote   []bool
 	ForceNotNull []bool

@@ -49,6 +49,9 @@ func (d *textDecoder) split(line []byte) error {
 	if bytes.IndexByte(line, '\\') < 0 {
 		return d.splitPlain(line)
 	}
+	if d.options.LoneMarker && hasMarker(line) {
+		return bad("end-of-copy marker is not alone on its line")
+	}
 	if cap(d.text) < len(line) {
 		d.text = make([]byte, 0, 2*len(line))
 	}
@@ -69,6 +72,18 @@ func (d *textDecoder) split(line []byte) error {
 		}
 		line = line[end+1:]
 	}
+}
+
+// hasMarker tells whether a line has a period after a backslash that is not escaped itself.
+func hasMarker(line []byte) bool {
+	for i := 0; i+1 < len(line); i++ {
+		if line[i] == '\\' {
+			if i++; line[i] == '.' {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // splitPlain cuts a line without backslashes.
