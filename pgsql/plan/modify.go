@@ -100,6 +100,9 @@ type RowTrigger struct {
 	*catalog.Trigger
 	Condition *Formula // nil for always
 	Assigns   *Formula // in the place of a function of PostgreSQL's
+	// Verdict is the slot that keeps the result of Condition from the change of a row until the trigger fires after it. It is 0 for
+	// other triggers.
+	Verdict int
 }
 
 // BeforeEachRow tells whether it may change a row, or keep it from changing.

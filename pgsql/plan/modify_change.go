@@ -256,6 +256,9 @@ func (c *changing) triggers(sets func(*catalog.Column) bool) {
 				}
 				return -1
 			}, c.analyzer.CatalogExpr(in.Scope, t.When))
+			if t.Type.Has(catalog.ForEachRow) && !t.Type.Has(catalog.Before) {
+				planned.Verdict, c.Slots = c.Slots, c.Slots+1
+			}
 		}
 		if t.Function == catalog.TSVectorUpdate || t.Function == catalog.TSVectorUpdateColumn {
 			vector, from, text := ddl.TSVectorTrigger(c.names, c.Relation, t, c.Event)

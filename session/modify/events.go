@@ -40,6 +40,9 @@ func (r *run) note(e event) error {
 	r.excludes = r.excludes || len(e.Exclusions) > 0
 	if len(e.Triggers) > 0 {
 		e.of = r.statement(e.RowChange)
+		if err := r.judge(e); err != nil {
+			return err
+		}
 		if err := r.addTransition(e); err != nil {
 			return err
 		}

@@ -138,10 +138,27 @@ func (r *run) fires(t *plan.RowTrigger, e event, timing catalog.TriggerType) (bo
 	if t.Type&(catalog.Before|catalog.InsteadOf) != timing || t.Type.Has(catalog.ForEachRow) != (e.frame != nil) || !t.Fires(r.tx.Settings().Replica) {
 		return false, nil
 	}
+	if t.Verdict != 0 {
+		return e.frame[t.Verdict].Bool(), nil
+	}
 	if e.acted && timing == 0 && t.Condition != nil { // PostgreSQL computes the condition during the action
 		defer r.host.EnterAction(e.Relation.Owner)()
 	}
 	return r.holds(t.Condition, e.frame)
+}
+
+// judge computes the conditions of the AFTER triggers of a row that has just changed.
+func (r *run) judge(e event) error {
+	for i := range e.Triggers {
+		if t := &e.Triggers[i]; t.Verdict != 0 && t.Fires(r.tx.Settings().Replica) {
+			holds, err := r.holds(t.Condition, e.frame)
+			if err != nil {
+				return err
+			}
+			e.frame[t.Verdict] = types.BoolValue(holds)
+		}
+	}
+	return nil
 }
 
 // fire fires those of some triggers that are for an event at a time. Their results do not count.
