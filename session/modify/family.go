@@ -111,6 +111,8 @@ func (r *run) strays(e event) (bool, error) {
 	case err == nil && table(named.RowChange, named.frame).Relation == e.Relation:
 		return false, nil
 	case err != nil && pgerr.Code(err) != pgerr.CheckViolation:
+	case e.Event == catalog.OnInsert && !slices.ContainsFunc(e.Triggers, isInherited):
+		err = e.Outside(e.Relation, e.row().New, r.tx.ValueEnv(r.plan.Catalog))
 	case e.Event == catalog.OnInsert:
 		err = pgerr.New(pgerr.FeatureNotSupported, "moving row to another partition during a BEFORE FOR EACH ROW trigger is not supported")
 	case named.Members[e.Relation.OID].Leave == nil:
@@ -121,6 +123,9 @@ func (r *run) strays(e event) (bool, error) {
 	}
 	return false, err
 }
+
+// isInherited tells whether a partition has a BEFORE trigger for rows from its partitioned table.
+func isInherited(t plan.RowTrigger) bool { return t.BeforeEachRow() && t.Parent != 0 }
 
 // move deletes a row that strays, and inserts it where it belongs. homeless is the error if it belongs nowhere, which PostgreSQL
 // finds only after the deletion.
