@@ -92,6 +92,7 @@ type Item struct {
 	whole   tree.Expr    // that cols are the fields of, or nil
 	present tree.Expr    // NULL where cols are of no row, or nil
 	access  *tree.Access // to the view whose columns cols are
+	rowType uint32       // of that view
 	hasCols bool         // its columns are found by their bare names
 	hasRel  bool         // it is found by its own name
 	barred  bool         // a LATERAL item may not read it: the join between them keeps its rows without it
@@ -437,11 +438,13 @@ func (a *Analyzer) wholeRow(s *Scope, it *Item, pos int) tree.Expr {
 		row.Args = append(row.Args, it.column(i, pos))
 		row.Names = append(row.Names, typeFieldName(it, i, row.Args[i]))
 	}
+	oid := types.OID(it.rowType)
 	if it.Entry != nil {
 		row.Present = tree.Presence(it.Entry, pos)
-		if oid := tree.RowType(row); types.IsComposite(oid) && a.names.Catalog.Composite(oid) != nil {
-			row.OID = oid
-		}
+		oid = tree.RowType(row)
+	}
+	if types.IsComposite(oid) && a.names.Catalog.Composite(oid) != nil {
+		row.OID = oid
 	}
 	return row
 }

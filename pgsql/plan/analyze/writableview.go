@@ -97,7 +97,7 @@ func (m Modifier) openRelation(w *ast.WithClause, rv *ast.RangeVar, verb string)
 		table.Alias = rv.Alias.Name
 	}
 	t.Entry, t.shown = table, shown
-	t.item = Item{name: table.Alias, schema: rel.SchemaName, cols: columns, hasCols: true, hasRel: true, access: access}
+	t.item = Item{name: table.Alias, schema: rel.SchemaName, cols: columns, hasCols: true, hasRel: true, access: access, rowType: rel.RowType}
 	for table.Filter = nil; from != table; from = from.Query.From[0].(*tree.FromEntry).Entry {
 		t.barrier = t.barrier || from.View.Says("security_barrier")
 	}
@@ -170,7 +170,7 @@ func (m Modifier) itemOver(t *written, r *tree.Entry, name string) Item {
 		}
 		return nil
 	})
-	it.Entry, it.access = nil, t.item.access
+	it.Entry, it.access, it.rowType = nil, t.item.access, t.item.rowType
 	for _, c := range columns {
 		it.cols = append(it.cols, itemColumn{c.name, other.In(c.x)})
 	}
