@@ -324,10 +324,15 @@ func (a *Analyzer) changedRows(d modification, on *catalog.Relation) *tree.Query
 
 // given is tree.Given, which does not reach into sub-queries.
 func (a *Analyzer) given(x tree.Expr, r *tree.Entry, column func(i int) tree.Expr) tree.Expr {
+	a.checkOutsideQueries(x, r)
+	return tree.Given(x, r, column)
+}
+
+// checkOutsideQueries refuses a sub-query in x that reads an entry.
+func (a *Analyzer) checkOutsideQueries(x tree.Expr, r *tree.Entry) {
 	if tree.Contains(x, func(y tree.Expr) bool { _, is := y.(*tree.SubLink); return is && tree.Reads(y, r) }) {
 		a.fail(-1, pgerr.Unsupported("a sub-query over the changed row is not supported here for a relation with rules").WithHint("Use a trigger."))
 	}
-	return tree.Given(x, r, column)
 }
 
 // insertedRows returns a query without targets for the rows of INSERT, and the values of its columns.
@@ -419,16 +424,41 @@ func (a *Analyzer) action(of modification, rule *catalog.Relation, n int) (done 
 	if *done.returning() = nil; gives == nil {
 		return done
 	}
-	if of.Old != nil || of.New != nil {
-		a.fail(-1, pgerr.Unsupported("RETURNING of the old or the new row is not supported for a relation with an INSTEAD rule").WithHint("Use a trigger."))
+	column := func(i int) tree.Expr {
+		at := slices.IndexFunc(on.LiveColumns(), func(c *catalog.Column) bool { return i < len(of.Columns) && c.Name == of.Columns[i].Name })
+		a.notInRule(at < 0, "RETURNING of a system column")
+		return gives[at].X
 	}
 	for _, t := range *of.returning() {
-		t.X = a.given(t.X, of.Entry, func(i int) tree.Expr {
-			at := slices.IndexFunc(on.LiveColumns(), func(c *catalog.Column) bool { return c.Name == of.Columns[i].Name })
-			a.notInRule(at < 0, "RETURNING of a system column")
-			return gives[at].X
-		})
+		t.X = a.given(t.X, of.Entry, column)
+		for n, row := range [...]*tree.Entry{of.Old, of.New} {
+			if row != nil {
+				t.X = a.returnedByAction(t.X, row, done, n == 1, column)
+			}
+		}
 		*done.returning() = append(*done.returning(), t)
 	}
 	return done
+}
+
+// returnedByAction returns x with the old or the new row of an action in the place of that row of its statement. column gives what
+// the action returns for a column.
+func (a *Analyzer) returnedByAction(x tree.Expr, row *tree.Entry, action modification, isNew bool, column func(i int) tree.Expr) tree.Expr {
+	a.checkOutsideQueries(x, row)
+	own := (&returned{Modifier: a.Modifier(), scope: &Scope{}, target: action.written}).entry(isNew)
+	own.Owner = action.Owner
+	return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
+		switch v, ok := y.(*tree.Var); {
+		case !ok || v.Entry != row:
+			return nil
+		case row.Columns[v.Col].Presence:
+			return tree.Presence(own, -1)
+		default:
+			a.notInRule(row.Columns[v.Col].Hidden, "RETURNING of a system column")
+			return nullWithout(own, a.given(column(v.Col), action.Entry, func(i int) tree.Expr {
+				a.notInRule(action.Columns[i].Hidden, "RETURNING of a system column")
+				return tree.NewVar(own, i, -1)
+			}))
+		}
+	})
 }
