@@ -23,6 +23,9 @@ func (c *selection) with(w *ast.WithClause) {
 	}
 	if w.Recursive {
 		defs = c.inOrderOfUse(defs)
+		for _, def := range defs {
+			c.checkRecursiveForm(def)
+		}
 	}
 	for _, def := range defs {
 		x := &tree.CTE{Name: def.Name, ID: c.names.Common.NewCTEID(), Materialize: def.Materialize, Renames: def.Columns != nil}
@@ -136,7 +139,6 @@ func (c *selection) recursiveCTE(x *tree.CTE, def *ast.CommonTableExpr, sel *ast
 	}
 	c.checkRecursiveRefs(x, def)
 	x.Refs = 0
-	c.checkRecursiveForm(sel)
 	c.checkRecursiveTypes(x, def)
 	if !sel.All && slices.ContainsFunc(x.Columns, func(column tree.Column) bool { return !hashable(column.OID) }) {
 		c.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "could not implement recursive UNION").

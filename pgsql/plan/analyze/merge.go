@@ -30,6 +30,9 @@ var mergeVerbs = map[ast.MergeAction]string{ast.MergeInsert: "insert into", ast.
 
 // Merge analyzes MERGE. The query joins the source with the target, and has an action for each WHEN clause.
 func (m Modifier) Merge(s *ast.MergeStmt) *tree.Query {
+	if s.With != nil && s.With.Recursive {
+		m.failf(-1, pgerr.SyntaxError, "WITH RECURSIVE is not supported for MERGE statement")
+	}
 	g := &merging{Modifier: m, stmt: s}
 	g.openTarget()
 	q, t := g.query, g.target
@@ -74,7 +77,7 @@ func (g *merging) openTarget() {
 }
 
 func (m Modifier) checkNoRules(rel *catalog.Relation) {
-	if len(m.names.Catalog.Rules(rel)) > 0 {
+	if len(m.rulesOf(rel, '2'))+len(m.rulesOf(rel, '3'))+len(m.rulesOf(rel, '4')) > 0 {
 		m.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot execute MERGE on relation \"%s\"", rel.Name).WithDetail("MERGE is not supported for relations with rules."))
 	}
 }

@@ -72,10 +72,35 @@ func (a *Analyzer) checkRecursiveRefs(x *tree.CTE, def *ast.CommonTableExpr) {
 	}
 }
 
-// checkRecursiveForm raises 0A000 for clauses that a recursive query cannot have.
-func (a *Analyzer) checkRecursiveForm(sel *ast.SelectStmt) {
+// readsQuery tells whether a statement reads a query of WITH around it.
+func readsQuery(s ast.Stmt, name string) bool {
+	var target *ast.RangeVar // is always a table
+	switch s := s.(type) {
+	case *ast.InsertStmt:
+		target = s.Rel
+	case *ast.UpdateStmt:
+		target = s.Rel
+	case *ast.DeleteStmt:
+		target = s.Rel
+	case *ast.MergeStmt:
+		target = s.Rel
+	}
+	return namesQuery(slices.DeleteFunc(deparse.QueryRelations(s), func(rv *ast.RangeVar) bool { return rv == target }), name)
+}
+
+// checkRecursiveForm refuses the clauses that a query cannot have if it reads itself.
+func (a *Analyzer) checkRecursiveForm(def *ast.CommonTableExpr) {
+	sel, _ := def.Query.(*ast.SelectStmt)
 	clause, pos := "", -1
 	switch {
+	case sel != nil && sel.Op != ast.Union, !readsQuery(def.Query, def.Name):
+		return
+	case sel == nil:
+		a.failf(def.Pos(), pgerr.InvalidRecursion, "recursive query \"%s\" must not contain data-modifying statements", def.Name)
+	case sel.With != nil && slices.ContainsFunc(sel.With.CTEs, func(inner *ast.CommonTableExpr) bool { return readsQuery(inner.Query, def.Name) }):
+		a.failf(-1, pgerr.InvalidRecursion, "recursive reference to query \"%s\" must not appear within a subquery", def.Name)
+	case sel.Locking != nil:
+		clause = "FOR UPDATE/SHARE"
 	case len(sel.OrderBy) > 0:
 		clause, pos = "ORDER BY", sel.OrderBy[0].Pos()
 	case sel.Offset != nil:

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/tree"
@@ -130,7 +131,11 @@ func (a *Analyzer) Rewritten(s ast.Stmt) (original tree.Step, steps []tree.Step,
 	}
 	changesInWith := a.WritesInWith > 0
 	if changesInWith && slices.ContainsFunc(a.rulesFor(own), a.insertsQuery) {
-		a.failf(-1, pgerr.FeatureNotSupported, "INSERT...SELECT rule actions are not supported for queries having data-modifying statements in WITH")
+		action := "INSERT...SELECT"
+		if a.names.Catalog.Level.Has(level.Refusals) {
+			action = "INSERT ... SELECT"
+		}
+		a.failf(-1, pgerr.FeatureNotSupported, "%s rule actions are not supported for queries having data-modifying statements in WITH", action)
 	}
 	if steps = a.rewrite(own, again, nil); changesInWith && len(steps) > 1 {
 		a.failf(-1, pgerr.FeatureNotSupported, "WITH cannot be used in a query that is rewritten by rules into multiple queries")

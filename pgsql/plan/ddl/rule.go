@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgwire/pgerr"
@@ -18,6 +19,8 @@ func (d *Planner) CreateRule(s *ast.RuleStmt) *Change {
 		d.failf(-1, pgerr.FeatureNotSupported, "rules on materialized views are not supported")
 	case on.Word() != "table" && on.Kind != catalog.KindView:
 		d.fail(-1, on.NotFor(pgerr.WrongObjectType, "relation \"%s\" cannot have rules", on.Name))
+	case s.Event == '1' && on.Kind != catalog.KindView && d.has(level.Refusals):
+		d.fail(-1, on.NotFor(pgerr.WrongObjectType, "relation \"%s\" cannot have ON SELECT rules", on.Name))
 	case s.Event == '1':
 		return d.ruleOnSelect(s, on)
 	case s.Name == "_RETURN":
@@ -84,7 +87,9 @@ func (d *Planner) renameRule(s *ast.RenameStmt) *Change {
 		d.failf(-1, pgerr.InvalidObjectDefinition, "renaming an ON SELECT rule is not allowed")
 	}
 	r := d.rule(on, s.Sub)
-	if d.findRule(on, s.NewName) != nil || s.NewName == "_RETURN" {
+	if s.NewName == "_RETURN" && on.View == nil {
+		d.failf(-1, pgerr.InvalidObjectDefinition, "non-view rule for \"%s\" must not be named \"_RETURN\"", on.Name)
+	} else if d.findRule(on, s.NewName) != nil || s.NewName == "_RETURN" {
 		d.failf(-1, pgerr.DuplicateObject, "rule \"%s\" for relation \"%s\" already exists", s.NewName, on.Name)
 	}
 	d.Edit.Relation(r.OID).Name = s.NewName
