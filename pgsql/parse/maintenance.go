@@ -136,7 +136,9 @@ func (p *parser) reindexStmt() ast.Stmt {
 		s.Rel = p.qualifiedName()
 		return s
 	}
-	s.Name = p.colID()
+	if k == kwSchema || p.tok.kind.isColID() {
+		s.Name = p.colID()
+	}
 	return s
 }
 

@@ -2,6 +2,7 @@ package ddl
 
 import (
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 )
@@ -68,6 +69,7 @@ var alterActions = map[ast.AlterTableKind]struct {
 	ast.ATNoForceRowSecurity: {"NO FORCE ROW SECURITY", onTable},
 	ast.ATAttachPartition:    {"ATTACH PARTITION", onTable | onIndex},
 	ast.ATDetachPartition:    {"DETACH PARTITION", onTable},
+	ast.ATDetachFinalize:     {"DETACH PARTITION ... FINALIZE", onTable},
 }
 
 // checkAction refuses an action of ALTER TABLE on a relation that it is not for.
@@ -76,7 +78,18 @@ func (d *Planner) checkAction(r *catalog.Relation, c *ast.AlterTableCmd) {
 		"table": onTable, "foreign table": onForeign, "view": onView, "materialized view": onMatview, "index": onIndex,
 		"sequence": onSequence, "composite type": onComposite,
 	}[r.Word()]
-	if action, listed := alterActions[c.Kind]; listed && action.on&kind == 0 {
+	if action, listed := alterActions[c.Kind]; listed && (action.on&kind == 0 || d.has(level.Refusals) && misfitsPartitioning(r, c.Kind)) {
 		d.fail(-1, r.NotFor(pgerr.WrongObjectType, "ALTER action %s cannot be performed on relation \"%s\"", action.name, r.Name))
 	}
+}
+
+// misfitsPartitioning tells whether an action is only for partitioned relations and r is none, or the other way around.
+func misfitsPartitioning(r *catalog.Relation, action ast.AlterTableKind) bool {
+	switch action {
+	case ast.ATAttachPartition, ast.ATDetachPartition, ast.ATDetachFinalize:
+		return r.Key == nil
+	case ast.ATSetLogged, ast.ATSetUnlogged:
+		return r.Key != nil
+	}
+	return false
 }

@@ -241,6 +241,8 @@ func (d *Planner) alterOther(found *catalog.Relation, s *ast.AlterTableStmt) {
 			(&alteration{Planner: d, r: d.Edit.Relation(found.OID)}).columnDefault(c)
 		case found.Index != nil && c.Kind == ast.ATAttachPartition && c.Bound == nil:
 			d.attachIndex(found, c.Rel)
+		case found.Index != nil && c.Kind == ast.ATAttachPartition:
+			d.failf(-1, pgerr.InvalidObjectDefinition, "\"%s\" is not a partitioned table", found.Name)
 		case found.Sequence != nil && (c.Kind == ast.ATSetLogged || c.Kind == ast.ATSetUnlogged):
 			d.logSequence(d.Edit.Relation(found.OID), c.Kind == ast.ATSetLogged)
 		case found.Stored() && d.tune(d.Edit.Relation(found.OID), c):

@@ -181,6 +181,8 @@ func (d *Planner) adoptIndex(r *catalog.Relation, def *ast.Constraint, primary b
 	case !index.Unique:
 		d.fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "\"%s\" is not a unique index", def.IndexName).
 			WithDetail("Cannot create a primary key or unique constraint using such an index."))
+	case primary && index.NullsNotDistinct && d.has(level.Refusals):
+		d.failf(-1, pgerr.InvalidTableDefinition, "primary keys cannot use NULLS NOT DISTINCT indexes")
 	case index.Where != "":
 		d.fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "\"%s\" is a partial index", def.IndexName).
 			WithDetail("Cannot create a primary key or unique constraint using such an index."))

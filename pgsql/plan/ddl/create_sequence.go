@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
@@ -290,7 +291,9 @@ func (d *Planner) findKind(rv *ast.RangeVar, kind byte, what string, missingOk b
 		}
 	}
 	r := d.names.NamedRelation(rv)
-	if r.Kind != kind {
+	if r.Kind != kind && kind == catalog.KindSequence && d.has(level.Refusals) {
+		d.fail(-1, r.NotFor(pgerr.WrongObjectType, "cannot open relation \"%s\"", r.Name))
+	} else if r.Kind != kind {
 		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a %s", rv.Name, what)
 	}
 	d.CheckChangeable(r)

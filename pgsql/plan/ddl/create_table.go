@@ -140,6 +140,7 @@ func (t *newTable) addColumn(def *ast.ColumnDef) *catalog.Column {
 	var state columnState
 	c := t.typedColumn(def, &state)
 	t.changeForeignOptions(t.r, c, def.FDWOptions)
+	t.checkNoInherit(def)
 	for _, k := range def.Constraints {
 		t.columnConstraint(c, k, &state)
 	}
@@ -426,7 +427,9 @@ func (t *newTable) like(l *ast.TableLike) {
 	} else {
 		t.names.Require(acl.Select, catalog.PgClassOID, from.OID)
 	}
-	has := func(o ast.LikeOptions) bool { return l.Options&o != 0 }
+	has := func(o ast.LikeOptions) bool { // a foreign table stores nothing
+		return l.Options&o != 0 && (t.r.Foreign == nil || o&(ast.LikeStorage|ast.LikeCompression|ast.LikeIdentity|ast.LikeIndexes) == 0)
+	}
 	for _, c := range from.LiveColumns() {
 		n := t.Edit.NewColumn(t.r, c.Name, c.Type, c.Typmod)
 		n.NotNull, n.Collation, n.Domain = c.NotNull, c.Collation, c.Domain

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/emit"
@@ -37,6 +38,9 @@ func (d *Planner) CreateDomain(s *ast.CreateDomainStmt) *Change {
 	for _, k := range s.Constraints {
 		switch k.Kind {
 		case ast.ConstraintNull, ast.ConstraintNotNull:
+			if notNull && k.Kind == ast.ConstraintNotNull && d.has(level.Refusals) {
+				d.failf(k.Pos(), pgerr.InvalidObjectDefinition, "redundant NOT NULL constraint definition")
+			}
 			null, notNull = null || k.Kind == ast.ConstraintNull, notNull || k.Kind == ast.ConstraintNotNull
 			if null && notNull {
 				d.failf(-1, pgerr.SyntaxError, "conflicting NULL/NOT NULL constraints")
@@ -51,6 +55,9 @@ func (d *Planner) CreateDomain(s *ast.CreateDomainStmt) *Change {
 			hasDefault = true
 			d.setDomainDefault(t, k.Expr)
 		case ast.ConstraintCheck:
+			if k.NoInherit && d.has(level.Refusals) {
+				d.failf(k.Pos(), pgerr.InvalidObjectDefinition, "check constraints for domains cannot be marked NO INHERIT")
+			}
 			d.addDomainCheck(t, k)
 		default:
 			d.refuseConstraint(k)
@@ -144,6 +151,9 @@ func (d *Planner) AlterDomain(s *ast.AlterDomainStmt) *Change {
 	case ast.DomainAddConstraint:
 		if s.Constraint.Kind != ast.ConstraintCheck {
 			d.refuseConstraint(s.Constraint)
+		} else if s.Constraint.Enforced != ast.Unset {
+			words := map[bool]string{true: "ENFORCED", false: "NOT ENFORCED"}
+			d.failf(-1, pgerr.FeatureNotSupported, "CHECK constraints cannot be marked %s", words[s.Constraint.Enforced == ast.On])
 		}
 		if k := d.addDomainCheck(t, s.Constraint); k.Validated {
 			d.validateDomain(t, k, false)

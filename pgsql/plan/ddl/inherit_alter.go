@@ -119,14 +119,14 @@ func (d *Planner) dropFamilyColumn(r *catalog.Relation, c *ast.AlterTableCmd, on
 		return
 	}
 	for _, table := range d.Edit.Family(r) {
+		if only && r.Key != nil && table != r {
+			d.fail(-1, pgerr.New(pgerr.InvalidTableDefinition, "cannot drop column from only the partitioned table when partitions exist").WithHint(notOnly))
+		}
 		d.checkNotInKey(table, table.Column(c.Name), "drop")
 	}
 	had, columns := inheritedChecks(r), r.LiveColumns()
 	d.alter(r.OID).command(c)
 	for _, child := range d.children(r) {
-		if only && r.Key != nil {
-			d.fail(-1, pgerr.New(pgerr.InvalidTableDefinition, "cannot drop column from only the partitioned table when partitions exist").WithHint(notOnly))
-		}
 		if goesWithParent(&child.Column(c.Name).Heritage, only) {
 			d.dropFamilyColumn(child, c, false)
 			continue
@@ -161,7 +161,7 @@ func (d *Planner) dropFamilyConstraint(r *catalog.Relation, c *ast.AlterTableCmd
 	}
 	only = only && k.Kind == catalog.Check
 	for _, child := range d.children(r) {
-		if only && r.Key != nil {
+		if only && r.Key != nil && !d.has(level.Inheritance) {
 			d.fail(-1, errOnlyRemoves())
 		}
 		if own := counterpart(child, k); own != nil && goesWithParent(&own.Heritage, only) {

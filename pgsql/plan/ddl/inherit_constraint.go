@@ -28,10 +28,10 @@ func (d *Planner) declareCheck(r *catalog.Relation, k *catalog.Constraint) *cata
 	if own.NotLocal && own.NotEnforced && !k.NotEnforced { // a child may enforce what its parent does not
 		own.NotEnforced, own.Validated = false, k.Validated
 	}
-	d.mergeCheck(r, own, k, own.NotLocal && (r.Bound == nil || d.names.Catalog.RelationByOID(r.OID) == nil))
-	if k.NotEnforced && !own.NotEnforced {
+	if own.NotLocal && k.NotEnforced && !own.NotEnforced {
 		d.failf(-1, pgerr.InvalidObjectDefinition, "constraint \"%s\" conflicts with NOT ENFORCED constraint on relation \"%s\"", k.Name, r.Name)
 	}
+	d.mergeCheck(r, own, k, own.NotLocal && (r.Bound == nil || d.names.Catalog.RelationByOID(r.OID) == nil))
 	own.NotLocal = r.Bound != nil
 	return own
 }

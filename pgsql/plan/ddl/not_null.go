@@ -63,6 +63,18 @@ func (d *Planner) declareNotNull(r *catalog.Relation, c *catalog.Column, def *as
 	return k
 }
 
+// checkNoInherit refuses a column with NOT NULL NO INHERIT that has or implies another NOT NULL.
+func (d *Planner) checkNoInherit(def *ast.ColumnDef) {
+	noInherit := func(k *ast.Constraint) bool { return k.Kind == ast.ConstraintNotNull && k.NoInherit }
+	inherits := func(k *ast.Constraint) bool {
+		return k.Kind == ast.ConstraintNotNull && !k.NoInherit || k.Kind == ast.ConstraintPrimary || k.Kind == ast.ConstraintIdentity
+	}
+	serial := def.Type != nil && serialType(def.Type) != 0
+	if d.has(level.NotNullRows) && slices.ContainsFunc(def.Constraints, noInherit) && (serial || slices.ContainsFunc(def.Constraints, inherits)) {
+		d.failf(-1, pgerr.SyntaxError, "conflicting NO INHERIT declarations for not-null constraints on column \"%s\"", def.Name)
+	}
+}
+
 func errNoInheritOnPartitioned() *pgerr.Error {
 	return pgerr.New(pgerr.FeatureNotSupported, "not-null constraints on partitioned tables cannot be NO INHERIT")
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/emit"
@@ -26,6 +27,8 @@ func (d *Planner) partitionKey(r *catalog.Relation, s *ast.PartitionSpec) *catal
 		d.failf(-1, pgerr.TooManyColumns, "cannot partition using more than %d columns", keyColumnsMax)
 	case k.Strategy == catalog.ByList && len(s.Elems) > 1:
 		d.failf(-1, pgerr.InvalidObjectDefinition, "cannot use \"list\" partition strategy with more than one column")
+	case len(r.Options) > 0 && d.has(level.Refusals):
+		d.fail(-1, errPartitionedOptions())
 	case len(r.Options) > 0:
 		d.failf(-1, pgerr.InvalidParameterValue, "unrecognized parameter \"%s\"", optionKey(r.Options[0]))
 	}
@@ -50,6 +53,11 @@ func (d *Planner) partitionKey(r *catalog.Relation, s *ast.PartitionSpec) *catal
 		d.refuseCalls(x)
 	}
 	return k
+}
+
+func errPartitionedOptions() *pgerr.Error {
+	return pgerr.New(pgerr.WrongObjectType, "cannot specify storage parameters for a partitioned table").
+		WithHint("Specify storage parameters for its leaf partitions instead.")
 }
 
 // partitionKeyExpr analyzes column number n of a key.

@@ -155,8 +155,10 @@ func (o storageOption) accept(name, text string) error {
 		kind, format = "floating point", func(n float64) string { return strconv.FormatFloat(n, 'f', 6, 64) }
 	}
 	n, err := strconv.ParseFloat(text, 64)
-	if err != nil || !o.real && n != math.Trunc(n) {
+	if err != nil || math.IsNaN(n) {
 		return invalid(kind)
+	} else if !o.real {
+		n = math.RoundToEven(n)
 	}
 	if n < o.least || n > o.most {
 		return pgerr.New(pgerr.InvalidParameterValue, "value %s out of bounds for option \"%s\"", text, name).

@@ -24,6 +24,9 @@ func (d *Planner) tune(r *catalog.Relation, c *ast.AlterTableCmd) bool {
 	case ast.ATSetStatistics, ast.ATSetStorage, ast.ATSetCompression, ast.ATSetColumnOptions, ast.ATResetColumnOptions:
 		d.tuneColumn(r, c)
 	case ast.ATSetOptions, ast.ATResetOptions:
+		if r.Key != nil && c.Kind == ast.ATSetOptions && d.has(level.Refusals) {
+			d.fail(-1, errPartitionedOptions())
+		}
 		r.Options = d.changedOptions(r.Options, c, d.readOptions)
 	case ast.ATSetTablespace:
 		d.setTablespace(r, c.Name)

@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 )
@@ -15,7 +16,10 @@ import (
 func (d *Planner) tableType(name *ast.TypeName) *catalog.Relation {
 	oid := d.names.SignatureType(name)
 	of := d.names.Catalog.Composite(oid)
-	if of == nil || of.Kind != catalog.KindComposite || of.RowType != uint32(oid) {
+	if of != nil && of.Kind != catalog.KindComposite && of.RowType == uint32(oid) && d.has(level.Refusals) {
+		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "type %s is the row type of another table", d.typeText(oid)).
+			WithDetail("A typed table must use a stand-alone composite type created with CREATE TYPE."))
+	} else if of == nil || of.Kind != catalog.KindComposite || of.RowType != uint32(oid) {
 		d.failf(-1, pgerr.WrongObjectType, "type %s is not a composite type", d.typeText(oid))
 	}
 	d.names.Require(acl.Usage, catalog.PgTypeOID, of.RowType)
