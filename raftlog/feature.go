@@ -60,6 +60,7 @@ const (
 	MoreFunctions         // functions may be in the language internal or set a role, and some more of PostgreSQL's own exist
 	BRINTrees             // a new BRIN index over columns is kept as a b-tree
 	ShapeKeys             // a new GiST or SP-GiST index has keys for points, boxes, circles and polygons
+	DomainRanges          // the bounds of a type of ranges may have a domain
 	PatternBrackets       // a brace that begins no bound is a character of a regular expression, and brackets of SIMILAR TO nest
 	Vectors               // the extension vector can be installed
 	SmallExtensions       // the extensions moddatetime and tsm_system_rows can be installed
@@ -113,6 +114,7 @@ var formats = [featureCount]Version{
 	MoreFunctions:         Version7,
 	BRINTrees:             Version7,
 	ShapeKeys:             Version7,
+	DomainRanges:          Version7,
 	PatternBrackets:       Version7,
 	Vectors:               Version7,
 	SmallExtensions:       Version7,

@@ -147,7 +147,22 @@ func registerRangeSets(r *registry) {
 	})
 }
 
+// rangeBounds returns an array of the finite bounds of a range or a multirange, which comes with its type.
+func rangeBounds(_ *Env, a []types.Value) (types.Value, error) {
+	var bounds []types.Value
+	for _, r := range types.ParseRanges(a[0].Bytes) {
+		for _, b := range [...]types.Bound{r.Lower, r.Upper} {
+			if b.Value != nil {
+				bounds = append(bounds, types.BoundValue(types.RangeElem(types.OID(a[1].Int64())), b.Value))
+			}
+		}
+	}
+	all := types.NewArray(bounds)
+	return all.Value(), nil
+}
+
 func registerMultiranges(r *registry) {
+	r.support("range_bounds", true, rangeBounds)
 	r.scalar("multirange_constructor0", func(*Env, []types.Value) (types.Value, error) { return types.Ranges{}.Value(), nil })
 	r.scalar("multirange_constructor1", func(_ *Env, a []types.Value) (types.Value, error) {
 		return types.ParseRanges(a[0].Bytes).Value(), nil

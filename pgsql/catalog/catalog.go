@@ -366,6 +366,9 @@ type Type struct {
 
 	Enum *types.Enum
 
+	// Subtype is the domain that the bounds of a type of ranges have, or 0.
+	Subtype types.OID
+
 	// Of a domain:
 	Base        types.OID // that it is over, which may be a domain
 	Typmod      int32

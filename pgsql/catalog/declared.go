@@ -205,6 +205,9 @@ func (l *loader) readTypes() error {
 	if err != nil {
 		return err
 	}
+	if err := l.readRangeDomains(); err != nil {
+		return err
+	}
 	return l.readDomainChecks()
 }
 

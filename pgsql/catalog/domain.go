@@ -53,12 +53,13 @@ func (d Domain) Elem() types.OID {
 	return d[len(d)-1].Elem
 }
 
-// InnerDomains returns the domains that elements and fields have, at any depth, in values of a type with
+// InnerDomains returns the domains that elements, fields and bounds have, at any depth, in values of a type with
 // which a domain may go.
 func (c *Catalog) InnerDomains(oid, domain types.OID) (inner []*Type) {
 	if elem := c.Domain(domain).Elem(); elem != 0 {
 		inner = c.Domain(elem)
 	}
+	inner = slices.Concat(inner, c.Domain(c.BoundDomain(cmp.Or(types.ElemOf(oid), oid))))
 	if r := c.Composite(oid); r != nil {
 		for _, field := range r.LiveColumns() {
 			inner = slices.Concat(inner, c.Domain(field.Domain), c.InnerDomains(field.Type, field.Domain))

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -11,7 +12,7 @@ import (
 var pgRange = newTable("pg_range", `rngtypid* rngsubtype rngmultitypid rngcollation rngsubopc rngcanonical rngsubdiff`)
 
 // NewRange creates a type of ranges over elem and that of its multiranges, whose names, schemas and
-// owners are given, with the functions that make their values.
+// owners are given, with the functions that make their values. The Subtype of r may be a domain over elem.
 func (e *Edit) NewRange(elem types.OID, inC bool, r, multi *Type) {
 	for r.OID == 0 || e.peekType(r.OID) != nil {
 		r.OID, multi.OID = types.RangeKin(types.RangeOID(elem, inC, e.NewOID()))
@@ -25,8 +26,9 @@ func (e *Edit) NewRange(elem types.OID, inC bool, r, multi *Type) {
 			Owner:    t.Owner, ArgTypes: args, ResultType: t.OID, Language: "internal", Body: source, Parallel: 's', Cost: 1,
 		})
 	}
-	constructor(r, "range_constructor2", elem, elem)
-	constructor(r, "range_constructor3", elem, elem, types.TextOID)
+	bound := cmp.Or(r.Subtype, elem)
+	constructor(r, "range_constructor2", bound, bound)
+	constructor(r, "range_constructor3", bound, bound, types.TextOID)
 	constructor(multi, "multirange_constructor0")
 	constructor(multi, "multirange_constructor1", r.OID)
 	f := constructor(multi, "multirange_constructor2", r.Array)
@@ -61,7 +63,10 @@ func (w *rowWriter) ranges(t *Type) {
 	} else if types.IsText(types.RangeElem(r)) {
 		collation = DefaultCollationOID
 	}
-	w.add(pgRange, number(r), number(types.RangeElem(r)), number(multi), number(collation), number(DefaultOpClass("btree", types.RangeElem(r))), zero, zero)
+	if t.Subtype != 0 {
+		w.depend(PgTypeOID, uint32(r), 0, PgTypeOID, uint32(t.Subtype), 0, 'n')
+	}
+	w.add(pgRange, number(r), number(cmp.Or(t.Subtype, types.RangeElem(r))), number(multi), number(collation), number(DefaultOpClass("btree", types.RangeElem(r))), zero, zero)
 }
 
 // rangeAlign is typalign of a type of ranges and of its multiranges.
@@ -70,4 +75,22 @@ func rangeAlign(ranges types.OID) byte {
 		return 'd'
 	}
 	return 'i'
+}
+
+// BoundDomain returns the domain that the bounds have in a type of ranges or of multiranges, or 0.
+func (c *Catalog) BoundDomain(oid types.OID) types.OID {
+	if !types.IsDeclared(oid) || types.RangeElem(oid) == 0 {
+		return 0
+	}
+	ranges, _ := types.RangeKin(oid)
+	return cmp.Or(c.TypeByOID(ranges), &Type{}).Subtype
+}
+
+func (l *loader) readRangeDomains() error {
+	return l.changed("rngtypid, rngsubtype", "pg_range ON rngtypid = relation", func(v []types.Value) error {
+		if t, subtype := l.types[types.OID(oidOf(v[0]))], types.OID(oidOf(v[1])); t != nil && types.IsDomain(subtype) {
+			t.Subtype = subtype
+		}
+		return nil
+	})
 }

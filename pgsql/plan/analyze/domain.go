@@ -127,7 +127,7 @@ func (a *Analyzer) checkedAs(x tree.Expr, domain types.OID) tree.Expr {
 	return &tree.Checked{Base: tree.Typed(x.Type(), x.Mod(), x.Position()), X: x, Value: value, Tests: a.InnerTests(tree.NewVar(value, 0, -1), 0)}
 }
 
-// InnerTests returns the tests of the elements or fields of x, with which a domain may go. Each is true, or raises the
+// InnerTests returns the tests of the elements, bounds or fields of x, with which a domain may go. Each is true, or raises the
 // error itself.
 func (a *Analyzer) InnerTests(x tree.Expr, domain types.OID) (tests []tree.Test) {
 	if a.prints || !a.names.TestsInside(x.Type(), domain) {
@@ -142,6 +142,13 @@ func (a *Analyzer) InnerTests(x tree.Expr, domain types.OID) (tests []tree.Test)
 	if elem := types.ElemOf(x.Type()); elem != 0 {
 		each := a.checkedAs(&tree.Const{Base: tree.Typed(elem, x.Mod(), -1)}, a.names.Catalog.Domain(domain).Elem()).(*tree.Checked)
 		add(&tree.Checked{Base: tree.Typed(x.Type(), x.Mod(), -1), X: x, Value: each.Value, Tests: each.Tests, Each: true})
+		return tests
+	}
+	if of := a.names.Catalog.BoundDomain(x.Type()); of != 0 {
+		elem := types.RangeElem(x.Type())
+		bounds := &tree.Template{Base: tree.Typed(types.ArrayOf(elem), -1, -1), SQL: "range_bounds($1, @1)", Args: []tree.Expr{x}}
+		each := a.checkedDomain(&tree.Const{Base: tree.Typed(elem, -1, -1)}, of, -1).(*tree.Checked)
+		add(&tree.Checked{Base: bounds.Base, X: bounds, Value: each.Value, Tests: each.Tests, Each: true})
 		return tests
 	}
 	row, _ := a.fields(x)

@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 )
 
 // CreateRange plans CREATE TYPE … AS RANGE.
@@ -20,6 +21,7 @@ func (d *Planner) CreateRange(s *ast.CreateRangeStmt) *Change {
 		*last = catalog.DerivedName(*last, "", "multirange")
 	}
 	var elem, domain types.OID
+	var typmod int32
 	var collation uint32
 	var difference []string
 	for _, o := range s.Options {
@@ -29,7 +31,7 @@ func (d *Planner) CreateRange(s *ast.CreateRangeStmt) *Change {
 		}
 		switch {
 		case o.Name == "subtype" && name != nil:
-			elem, _, domain = d.names.ValueType(name)
+			elem, typmod, domain = d.names.ValueType(name)
 		case o.Name == "multirange_type_name" && name != nil:
 			multi = name.Names
 		case o.Name == "collation" && name != nil:
@@ -42,8 +44,10 @@ func (d *Planner) CreateRange(s *ast.CreateRangeStmt) *Change {
 	}
 	if elem == 0 {
 		d.failf(-1, pgerr.SyntaxError, "type attribute \"subtype\" is required")
-	} else if types.RangeOID(elem, false, 0) == 0 || domain != 0 {
+	} else if types.RangeOID(elem, false, 0) == 0 || domain != 0 && (typmod >= 0 || types.ElemOf(elem) != 0) {
 		d.fail(-1, pgerr.Unsupported("ranges of type %s are not supported", d.typeText(cmp.Or(domain, elem))))
+	} else if domain != 0 {
+		d.needFormat(raftlog.DomainRanges, "a type of ranges over a domain")
 	}
 	d.checkRangeCollation(elem, collation)
 	if difference != nil {
@@ -59,6 +63,7 @@ func (d *Planner) CreateRange(s *ast.CreateRangeStmt) *Change {
 	} else if r.Schema != m.Schema {
 		d.fail(-1, pgerr.Unsupported("multiranges in another schema than their ranges are not supported"))
 	}
+	r.Subtype = domain
 	d.Edit.NewRange(elem, collation != 0 && collation != catalog.DefaultCollationOID, r, m)
 	return d.Finish()
 }

@@ -171,7 +171,7 @@ func (d *dropper) dropType(t *catalog.Type, name string) {
 	}
 	for _, over := range slices.Backward(d.names.Catalog.Types()) {
 		checks := slices.ContainsFunc(over.Checks, func(k *catalog.Constraint) bool { return namesType(k.Expr, t) })
-		if !d.types[over.OID] && (over.Base == t.OID || over.Base == t.Array || checks || namesType(over.Default, t)) {
+		if !d.types[over.OID] && (over.Base == t.OID || over.Base == t.Array || over.Subtype == t.OID || checks || namesType(over.Default, t)) {
 			d.sooner(at, func() { d.dropDependentType(over, name) })
 		}
 	}

@@ -20,6 +20,7 @@ func (d *Planner) declareGenerated(c *catalog.Column, def *ast.Constraint) {
 	if c.Generated = 's'; def.Virtual {
 		d.names.NeedLevel(level.Definitions, def.Pos(), "virtual generated columns are", "Write STORED after the expression.")
 		c.Generated = catalog.Virtual
+		d.checkVirtualType(c)
 	}
 }
 
@@ -56,13 +57,17 @@ func (d *Planner) checkVirtualColumns() {
 	}
 }
 
-func (d *Planner) checkVirtualColumn(r *catalog.Relation, c *catalog.Column) {
-	if c.Domain != 0 {
+func (d *Planner) checkVirtualType(c *catalog.Column) {
+	if c.Domain != 0 || d.names.Catalog.InnerDomains(c.Type, 0) != nil {
 		d.failf(-1, pgerr.FeatureNotSupported, "virtual generated column \"%s\" cannot have a domain type", c.Name)
 	} else if isUserType(c.Type) {
 		d.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "virtual generated column \"%s\" cannot have a user-defined type", c.Name).
 			WithDetail("Virtual generated columns that make use of user-defined types are not yet supported."))
 	}
+}
+
+func (d *Planner) checkVirtualColumn(r *catalog.Relation, c *catalog.Column) {
+	d.checkVirtualType(c)
 	refuse := func(what string) {
 		d.failf(-1, pgerr.FeatureNotSupported, "%s on virtual generated columns are not supported", what)
 	}
@@ -124,6 +129,6 @@ func (t *alteration) retypeVirtual(c *catalog.Column, oid types.OID, typmod int3
 	}
 	c.Type, c.Typmod, c.Domain = oid, typmod, domain
 	t.setCollation(c, domain, collation)
-	t.checkVirtualColumn(t.r, c)
+	t.checkVirtualType(c)
 	t.recheckVirtual(c)
 }
