@@ -122,10 +122,14 @@ func (s *Session) reindexTable(ctx context.Context, p *portal, r *catalog.Relati
 	var u ast.UpkeepStmt
 	cat, _ := s.authority()
 	for _, i := range r.Indexes {
+		if i.Unbuilt && concurrently && only == 0 {
+			s.notice(warnInvalidIndex(r, i), s.calls.reply)
+			continue
+		}
 		if r.Key == nil && isBelow(cat, i, only) {
 			u.Renumbered = append(u.Renumbered, i.OID)
 		}
-		if outdated := !i.Exact && cat.NeedsExact(i); isBelow(cat, i, only) && (outdated || i.MayGoStale() && !concurrently) {
+		if outdated := !i.Exact && cat.NeedsExact(i); isBelow(cat, i, only) && (outdated || i.Unbuilt || i.MayGoStale() && !concurrently) {
 			u.Reindexed = append(u.Reindexed, i.OID)
 		}
 	}

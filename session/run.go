@@ -75,6 +75,9 @@ func (s *Session) write(ctx context.Context, p *portal, rowsMax int64, last bool
 		hold = func() txn.Answer { return &heldAnswer{s, p, r, r.Hold()} }
 	}
 	result, later, err := s.change(ctx, p, last, hold)
+	if err != nil {
+		s.leaveInvalidIndex(ctx, p, err)
+	}
 	if s.client.Tx() != nil {
 		s.calls.replays.changed += result.Changed
 	}

@@ -37,7 +37,7 @@ func (c *Constraint) IsTemporalKey() bool { return c.Period && c.Kind == Exclusi
 func (i *Index) IsPrimary() bool { return i.Primary || i.Temporal == PrimaryKey }
 
 // IsUnique tells whether the index is that of a key, which may be a temporal one.
-func (i *Index) IsUnique() bool { return i.Unique || i.Temporal != 0 }
+func (i *Index) IsUnique() bool { return i.Unique || i.UniqueOnceBuilt || i.Temporal != 0 }
 
 // DeclaredKind is contype.
 func (r *Relation) DeclaredKind(k *Constraint) byte {

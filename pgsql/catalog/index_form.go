@@ -48,3 +48,9 @@ func (i *Index) readForm(relpages int64) {
 	i.Computed = form == computedForm || form == computedInvertedForm
 	i.StopsEarly, i.BRINTree = form == stopsEarlyForm, form == brinTreeForm
 }
+
+// Abandon makes a new index an Unbuilt one, which has no form.
+func (i *Index) Abandon() {
+	i.Unbuilt, i.Invalid, i.UniqueOnceBuilt, i.Unique = true, true, i.Unique, false
+	i.readForm(0)
+}

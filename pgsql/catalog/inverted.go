@@ -50,7 +50,7 @@ func (i *Index) OrdersAsTree() bool {
 
 // Kept tells whether SQLite has the entries of the index, as a tree or as a table.
 func (i *Index) Kept() bool {
-	return builtin.AccessMethodNamed(i.Method).Storage == builtin.AsTree || i.BRINTree || i.Inverted || i.Excludes != nil
+	return builtin.AccessMethodNamed(i.Method).Storage == builtin.AsTree && !i.Unbuilt || i.BRINTree || i.Inverted || i.Excludes != nil
 }
 
 // StoredTables are the tables that SQLite has of r: its own, and those of its inverted indexes.

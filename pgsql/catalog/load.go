@@ -417,7 +417,7 @@ func (l *loader) ownSequences() {
 
 func (l *loader) readIndexes() error {
 	columns := `indexrelid, indrelid, indnkeyatts, indisunique, indnullsnotdistinct, indisprimary, indimmediate,
-		indkey, indcollation, indclass, indoption, indexprs, indpred, relam, indisvalid, relpages, indisclustered, indisreplident`
+		indkey, indcollation, indclass, indoption, indexprs, indpred, relam, indisvalid, relpages, indisclustered, indisreplident, indisready`
 	return l.changed(columns, "pg_index ON indrelid = relation CROSS JOIN pg_class ON oid = indexrelid", func(v []types.Value) error {
 		relation, r := l.indexes[oidOf(v[0])], l.relations[oidOf(v[1])]
 		if relation == nil || r == nil {
@@ -430,7 +430,9 @@ func (l *loader) readIndexes() error {
 			Clustered: v[16].Bool(), Identifies: v[17].Bool(), Tunings: ownTunings(relation), Tablespace: relation.Tablespace,
 			HasSubclass: relation.HasSubclass,
 		}
-		i.readForm(v[15].Int64())
+		if i.readForm(v[15].Int64()); !v[18].Bool() {
+			i.Abandon()
+		}
 		l.indexKeys(relation, i, v)
 		r.Indexes, r.HadIndexes = append(r.Indexes, i), false
 		return nil

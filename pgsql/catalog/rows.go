@@ -369,7 +369,7 @@ func (w *rowWriter) index(r *Relation, i *Index) {
 	keys = append(keys, i.Include...)
 	w.add(pgIndex, number(i.OID), number(r.OID), number(len(keys)), number(len(i.Columns)), flag(i.IsUnique()),
 		flag(i.NullsNotDistinct), flag(i.IsPrimary()), flag(i.Excludes != nil), flag(!i.Deferrable), flag(i.Clustered), flag(!i.Invalid),
-		flag(false), flag(true), flag(true), flag(i.Identifies), vector(keys), vector(collations), vector(classes),
+		flag(false), flag(!i.Unbuilt), flag(true), flag(i.Identifies), vector(keys), vector(collations), vector(classes),
 		vector(options), expr(joinExprs(exprs)), expr(i.Where))
 	w.indexDepends(r, i)
 	w.functions(PgClassOID, i.OID, append(exprs, i.Where)...)

@@ -46,6 +46,8 @@ const (
 	Inheritance = V18
 	// Refusals: errors have the SQLSTATEs and the words of version 18, such as 23001 for RESTRICT. What 18 no longer allows is refused.
 	Refusals = V18
+	// InvalidIndexes: a CREATE INDEX CONCURRENTLY that fails for a row leaves an invalid index, which REINDEX builds.
+	InvalidIndexes = V18
 	// SafePath: the functions that REFRESH MATERIALIZED VIEW, CREATE INDEX and REINDEX run see only pg_catalog and pg_temp.
 	SafePath = V18
 	// BareColumns: pg_get_viewdef leaves out the name of the table before the columns of a query that has only one.

@@ -201,6 +201,7 @@ type IndexStmt struct {
 	Options          []DefElem
 	Tablespace       string
 	Where            Expr
+	Unbuilt          bool // only the session sets it: the index is what a failed CONCURRENTLY leaves
 }
 
 // AlterTableKind is one action of ALTER TABLE.

@@ -403,7 +403,7 @@ func (t *alteration) build(i *catalog.Index) {
 	if i.Primary && t.r.RowID != t.old.RowID && i.Physical == "" {
 		t.again = true
 		t.raiseDuplicates(i)
-	} else if i.Physical != "" && t.old.IndexByOID(i.OID) == nil && !i.Computed { // that has the table rebuilt
+	} else if old := t.old.IndexByOID(i.OID); i.Physical != "" && (old == nil || old.Unbuilt) && !i.Computed { // that has the table rebuilt
 		t.native = slices.Concat(t.native, t.checkKeyGrowth(i), t.indexOps(t.r, i))
 	}
 }

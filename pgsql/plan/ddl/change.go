@@ -156,7 +156,9 @@ func (d *Planner) copyIndex(r, from *catalog.Relation, i *catalog.Index) *catalo
 	for j, key := range n.Columns {
 		n.Columns[j].Num = r.Renumber(from, []int16{key.Num})[0]
 	}
-	n.Name = d.copyName(r, &n)
+	if n.Name = d.copyName(r, &n); n.Unbuilt {
+		d.resume(r, &n)
+	}
 	if d.newIndex(r, &n); i.Constraint != 0 {
 		k := *from.ConstraintByOID(i.Constraint)
 		k.Columns, k.Name, k.Index, k.Parent, k.Heritage = r.Renumber(from, k.Columns), n.Name, n.OID, 0, catalog.Heritage{}

@@ -39,7 +39,9 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *Change {
 	} else if index.Name == "" {
 		index.Name = d.relationName(r.Schema, r.Name, keyNames(indexNames(index, r)), "idx")
 	}
-	if d.newIndex(r, index); !index.Kept() {
+	if d.newIndex(r, index); s.Unbuilt {
+		index.Abandon()
+	} else if !index.Kept() {
 		d.names.Notice(pgerr.SuccessfulCompletion, "access method \"%s\" is not implemented for these columns: the index is recorded but not used", index.Method)
 	}
 	d.checkNearest(index)
@@ -77,11 +79,23 @@ func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Inde
 		d.checkImmutable(x, "functions in index predicate must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
 		index.Where = d.deparse(x)
 	}
+	d.chooseForm(r, index)
+	return index
+}
+
+// chooseForm decides how an index is kept that is about to be built.
+func (d *Planner) chooseForm(r *catalog.Relation, index *catalog.Index) {
 	index.Computed = d.indexOnClient(r, index)
 	index.StopsEarly = d.needsEarlyStop(r, index)
 	index.BRINTree = index.OrdersAsTree() && !index.Computed && !index.StopsEarly && d.names.Options.Format.Has(raftlog.BRINTrees)
 	index.Shapes = index.HasShapes() && !index.Computed && d.names.Options.Format.Has(raftlog.ShapeKeys)
-	return index
+}
+
+// resume gives an index that is Unbuilt what it needs to be built.
+func (d *Planner) resume(r *catalog.Relation, i *catalog.Index) {
+	i.Unbuilt, i.Invalid, i.Unique, i.UniqueOnceBuilt = false, false, i.UniqueOnceBuilt, false
+	d.chooseForm(r, i)
+	i.Inverted, i.Exact = i.Invertible(), d.wantsExact(i)
 }
 
 // checkMethod refuses access methods that do not exist, or cannot do what is asked.

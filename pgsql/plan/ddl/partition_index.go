@@ -75,7 +75,7 @@ func (d *Planner) takeIndex(r, parent *catalog.Relation, i *catalog.Index) *cata
 }
 
 func (d *Planner) sameIndex(r *catalog.Relation, own *catalog.Index, parent *catalog.Relation, i *catalog.Index) bool {
-	return own.Unique == i.Unique && own.NullsNotDistinct == i.NullsNotDistinct && own.Deferrable == i.Deferrable && own.Method == i.Method &&
+	return own.IsUnique() == i.IsUnique() && own.NullsNotDistinct == i.NullsNotDistinct && own.Deferrable == i.Deferrable && own.Method == i.Method &&
 		d.sameExpr(r, own.Where, i.Where) && slices.Equal(own.Excludes, i.Excludes) && own.Temporal == i.Temporal &&
 		slices.Equal(own.Include, r.Renumber(parent, i.Include)) &&
 		slices.EqualFunc(own.Columns, i.Columns, func(a, b catalog.IndexColumn) bool {

@@ -177,6 +177,8 @@ func (d *Planner) replicaIdentity(r *catalog.Relation, c *ast.AlterTableCmd) {
 		d.failf(-1, pgerr.UndefinedObject, "index \"%s\" for table \"%s\" does not exist", c.Name, r.Name)
 	case index == nil:
 		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not an index for table \"%s\"", c.Name, r.Name)
+	case index.Unbuilt:
+		refuse(pgerr.FeatureNotSupported, "invalid")
 	case !index.IsUnique():
 		refuse(pgerr.WrongObjectType, "non-unique")
 	case index.Constraint != 0 && r.ConstraintByOID(index.Constraint).Deferrable:

@@ -30,13 +30,17 @@ func (d *Planner) Upkeep(s *ast.UpkeepStmt) *Change {
 	return d.Finish()
 }
 
-// reindex builds those of some indexes anew that can become exact ones, or whose keys SQLite computes.
+// reindex builds those of some indexes anew that have no entries yet, that can become exact ones, or whose keys SQLite computes.
 func (d *Planner) reindex(table *catalog.Relation, indexes []uint32) {
 	for _, old := range table.Indexes {
 		if !slices.Contains(indexes, old.OID) {
 			continue
 		}
-		if exact := old.Exact || d.wantsExact(old); exact != old.Exact || old.MayGoStale() {
+		if old.Unbuilt {
+			r, i := d.Edit.Index(old.OID)
+			d.resume(r, i)
+			d.alter(r.OID).build(i)
+		} else if exact := old.Exact || d.wantsExact(old); exact != old.Exact || old.MayGoStale() {
 			r, i := d.Edit.Index(old.OID)
 			d.setExact(r, i, exact)
 			d.ops = slices.Concat(d.ops, d.dropEntriesOps(old), d.indexOps(r, i))
