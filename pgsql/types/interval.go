@@ -12,7 +12,7 @@ import (
 
 func init() {
 	implement(IntervalOID, behaviour{
-		input: intervalIn, receive: withMods(intervalRecv), output: intervalOut, send: intervalSend,
+		input: intervalIn, receive: intervalRecv, output: intervalOut, send: intervalSend,
 		collation: IntervalCollation, compare: CompareIntervalText, modifier: &intervalModifier,
 	})
 }
@@ -265,7 +265,7 @@ func intervalSend(dst []byte, v Value, _ *Env) []byte {
 	return binary.BigEndian.AppendUint32(dst, uint32(i.Months))
 }
 
-func intervalRecv(typmod int32, data []byte) (Value, error) {
+func intervalRecv(typmod int32, data []byte, env *Env) (Value, error) {
 	if err := checkLength(data, intervalBytes); err != nil {
 		return Value{}, err
 	}
@@ -274,8 +274,11 @@ func intervalRecv(typmod int32, data []byte) (Value, error) {
 		Days:   int32(binary.BigEndian.Uint32(data[8:])),
 		Months: int32(binary.BigEndian.Uint32(data[12:])),
 	}
-	if infinite := InfiniteInterval(i.Sign()); i.Months == infinite.Months && i.Days == infinite.Days && i.Micros == infinite.Micros {
-		i = infinite
+	if i.LooksInfinite() {
+		if env.oldInput() {
+			return Value{}, pgerr.Unsupported("an infinite interval is not supported during an upgrade").WithHint("Finish the upgrade of all nodes first.")
+		}
+		i.Infinite = true
 	}
 	return i.ApplyTypmod(typmod).Value(), nil
 }

@@ -21,6 +21,13 @@ func InfiniteInterval(sign int) Interval {
 	return intervalMinusInfinity
 }
 
+// LooksInfinite tells whether a finite interval has the numbers of an infinite one.
+func (i Interval) LooksInfinite() bool {
+	finite := !i.Infinite
+	i.Infinite = true
+	return finite && (i == intervalInfinity || i == intervalMinusInfinity)
+}
+
 // Sign returns -1, 0 or 1.
 func (i Interval) Sign() int { return i.Compare(Interval{}) }
 

@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
+	"polyreme/raftlog"
 )
 
 // InputEnv is the environment for the input of type oid.
@@ -21,13 +22,23 @@ func (l *Names) InputEnv(oid types.OID) *types.Env {
 	case types.IsDeclared(oid), !typeconv.Foldable(oid), types.ElemOf(oid) != 0 && !typeconv.Foldable(types.ElemOf(oid)):
 		return l.catalogEnv()
 	}
-	return l.Options.Literals
+	return l.literalEnv()
+}
+
+// literalEnv is Options.Literals with the forms of input that the format of the log allows.
+func (l *Names) literalEnv() *types.Env {
+	if l.plainEnv == nil {
+		env, format := *l.Options.Literals, l.Options.Format
+		env.OldInput = func() bool { return format.Writable() && !format.Has(raftlog.LaterDialect) }
+		l.plainEnv = &env
+	}
+	return l.plainEnv
 }
 
 // catalogEnv looks names up in the catalog of the plan.
 func (l *Names) catalogEnv() *types.Env {
 	if l.regEnv == nil {
-		env := *l.Options.Literals
+		env := *l.literalEnv()
 		env.RegIn, env.Enum, env.Fields = l.regIn, l.enum, l.FieldsOf
 		env.RegOut = func(_ types.OID, object int64) string { return l.TypeText(types.OID(object)) } // in errors
 		l.regEnv = &env

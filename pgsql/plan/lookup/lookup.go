@@ -158,11 +158,12 @@ type Options struct {
 type Names struct {
 	Reporter
 	Authority
-	Options Options
-	Catalog *catalog.Catalog
-	Edit    *catalog.Edit // what the statement makes of it, if it changes the schema
-	Env     *types.Env
-	regEnv  *types.Env // env with the catalog of the plan; made when it is needed
+	Options  Options
+	Catalog  *catalog.Catalog
+	Edit     *catalog.Edit // what the statement makes of it, if it changes the schema
+	Env      *types.Env
+	regEnv   *types.Env // env with the catalog of the plan; made when it is needed
+	plainEnv *types.Env // the result of literalEnv; made when it is needed
 
 	Temporary string // the session's schema of temporary relations, "" for none
 	Found     Findings
