@@ -3,10 +3,12 @@ package builtin
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
 	"polyreme/pgsql/collate"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -20,12 +22,16 @@ type Collating struct {
 	Casing collate.Casing
 	// Collation is SQLite's for a comparison of the arguments, "" where their type or their columns bring the right one.
 	Collation string
+	Level     level.Level // of the database
 }
 
 // MatchesAsC tells whether an inverted index finds the rows for the call: that knows no collation.
 func (c Collating) MatchesAsC() bool {
-	return c.Order.Deterministic() && (c.Casing == collate.Simple || c.Casing == collate.Root || c.Casing == collate.Swedish)
+	return c.Order.Deterministic() && slices.Contains(plainCasings, c.Casing)
 }
+
+// plainCasings are those without rules of a language for small letters.
+var plainCasings = []collate.Casing{collate.Simple, collate.Root, collate.Swedish, collate.ASCII, collate.CodePoints, collate.Full}
 
 // LocaleUse is what a function does with a collation.
 type LocaleUse uint8
@@ -116,6 +122,8 @@ func (f *Function) Under(c Collating) (string, error) {
 		liking: "LIKE", iliking: "ILIKE", matching: "regular expressions", searching: "substring searches", removing: f.Name + "()",
 	}
 	switch {
+	case searchesUnder[f.Source] != "" && !c.Order.Deterministic() && c.Level.Has(level.Collations):
+		return strings.ReplaceAll(searchesUnder[f.Source], "?", "'"+c.Order.String()+"'"), nil
 	case refused[use] != "" && !c.Order.Deterministic():
 		return "", pgerr.New(pgerr.FeatureNotSupported, "nondeterministic collations are not supported for %s", refused[use])
 	case use == comparing && c.Collation != "":
@@ -130,8 +138,8 @@ func (f *Function) Under(c Collating) (string, error) {
 		return caseSQL(c.Casing, map[string]collate.Case{"upper": collate.Upper, "initcap": collate.Title, "casefold": collate.Fold}[f.Source], 1), nil
 	case use == sorting && c.Order.Collated():
 		return strings.Replace(f.SQL, "''", "'"+c.Order.String()+"'", 1), nil
-	case use == matching && (c.Order.Collated() || c.Casing != collate.Simple):
-		return strings.ReplaceAll(f.SQL, "$2", fmt.Sprintf("(x'%x'||$2)", allScripts)), nil
+	case use == matching && c.Casing != collate.ASCII && (c.Order.Collated() || c.Casing != collate.Simple):
+		return strings.ReplaceAll(f.SQL, "$2", fmt.Sprintf("(x'%x'||$2)", scriptsMark(c.Casing))), nil
 	case use == iliking && c.Casing != collate.Simple:
 		return strings.Replace(f.Source[:strings.Index(f.Source, "like")], "ic", "", 1) + "like(" + caseSQL(c.Casing, collate.Lower, 1) + "," + caseSQL(c.Casing, collate.Lower, 2) + ")", nil
 	}
@@ -164,6 +172,7 @@ func caseSQL(c collate.Casing, to collate.Case, n int) string {
 }
 
 func registerLocales(r *registry) {
+	registerSearchesUnder(r)
 	r.support("pg_keys", true, keysOf)
 	r.support("pg_behind_keys", true, func(e *Env, a []types.Value) (types.Value, error) {
 		keys, err := keysOf(e, a)

@@ -1,12 +1,14 @@
 package builtin
 
 import (
+	"cmp"
 	"regexp"
 	"regexp/syntax"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"polyreme/pgsql/collate"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 )
@@ -29,8 +31,8 @@ type regexpFlags struct {
 	expanded    bool
 	literal     bool
 	basic       bool
-	unicode     bool // allScripts
-	onlyBounds  bool // { always begins a bound, as before raftlog.PatternBrackets
+	scripts     string // the mark of the locale that stood before the pattern, or ""
+	onlyBounds  bool   // { always begins a bound, as before raftlog.PatternBrackets
 }
 
 // regexpCacheMax bounds the compiled expressions kept on a connection.
@@ -140,8 +142,25 @@ func (e *Env) compiled(pattern []byte, flags regexpFlags) (*expression, error) {
 	return re, nil
 }
 
-// allScripts, which no text has, stands before a pattern that has a locale. Else its classes have only characters of ASCII.
-const allScripts = "\xff"
+// One of these marks, which no text has, stands before a pattern that has a locale. Else its classes have only characters of ASCII.
+const (
+	allScripts      = "\xff"
+	posixScripts    = "\xfe" // of the locale C.UTF-8 of the provider builtin
+	standardScripts = "\xfd" // of its locale PG_UNICODE_FAST
+)
+
+func scriptsMark(c collate.Casing) string {
+	return cmp.Or(map[collate.Casing]string{collate.CodePoints: posixScripts, collate.Full: standardScripts}[c], allScripts)
+}
+
+// builtinClasses are those in which a locale of the provider builtin differs from unicodeClasses.
+var builtinClasses = map[string]map[string]string{
+	posixScripts:    {"alnum": `\pL0-9`, "word": `\pL0-9_`, "punct": `\pP\pS`},
+	standardScripts: {"digit": `\p{Nd}`, "punct": `\pP`},
+}
+
+// digitEscapes are for a locale whose digits are those of all scripts.
+var digitEscapes = map[byte]string{'d': `[[:digit:]]`, 'D': `[^[:digit:]]`}
 
 // unicodeClasses are those of such a pattern, as they are written within brackets.
 var unicodeClasses = map[string]string{
@@ -157,14 +176,16 @@ var unicodeEscapes = map[byte]string{
 
 // class is a named one within brackets.
 func (t *translator) class(name string) string {
-	if t.flags.unicode && unicodeClasses[name] != "" {
-		return unicodeClasses[name]
+	if class := cmp.Or(builtinClasses[t.flags.scripts][name], unicodeClasses[name]); t.flags.scripts != "" && class != "" {
+		return class
 	}
 	return "[:" + name + ":]"
 }
 
 func compileRegexp(pattern string, flags regexpFlags) (*expression, error) {
-	pattern, flags.unicode = strings.CutPrefix(pattern, allScripts)
+	if pattern >= standardScripts {
+		flags.scripts, pattern = pattern[:1], pattern[1:]
+	}
 	t := translator{in: pattern, flags: flags}
 	if err := t.prefix(); err != nil {
 		return nil, err
@@ -465,8 +486,11 @@ func (t *translator) escape() error {
 		return invalidRegexp("invalid escape \\ sequence")
 	}
 	c := t.in[1]
-	if t.flags.unicode && unicodeEscapes[c] != "" {
+	if t.flags.scripts != "" && unicodeEscapes[c] != "" {
 		t.in = unicodeEscapes[c] + t.in[2:]
+		return nil
+	} else if t.flags.scripts == standardScripts && digitEscapes[c] != "" {
+		t.in = digitEscapes[c] + t.in[2:]
 		return nil
 	}
 	switch c {

@@ -22,13 +22,14 @@ const (
 	ProviderDefault byte = 'd' // that of the database
 	ProviderLibc    byte = 'c'
 	ProviderICU     byte = 'i'
+	ProviderBuiltin byte = 'b' // from level 18 on
 )
 
 // LocaleNames say how a collation or a database orders texts and changes their case.
 type LocaleNames struct {
 	Provider       byte
 	Collate, CType string // of libc
-	ICULocale      string
+	ICULocale      string // also of the provider builtin
 }
 
 // LocaleNamed is for a name of ICU, such as de or de-AT, or else one of libc.
@@ -44,6 +45,8 @@ func (n LocaleNames) Locale(deterministic bool) (collate.Locale, error) {
 	switch n.Provider {
 	case ProviderICU:
 		return collate.ICU(n.ICULocale, deterministic)
+	case ProviderBuiltin:
+		return collate.Builtin(n.ICULocale)
 	case ProviderLibc:
 		return collate.Libc(n.Collate, n.CType)
 	}
@@ -52,7 +55,7 @@ func (n LocaleNames) Locale(deterministic bool) (collate.Locale, error) {
 
 // icuValue is ICULocale in a row. The empty name is that of the root.
 func (n LocaleNames) icuValue() types.Value {
-	if n.Provider != ProviderICU {
+	if n.Provider != ProviderICU && n.Provider != ProviderBuiltin {
 		return null
 	}
 	return text(n.ICULocale)

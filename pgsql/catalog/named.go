@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/builtin/textsearch"
+	"polyreme/pgsql/level"
 )
 
 // Most entities are found by a name under the search path. Every database is born with some collations and conversions, and
@@ -26,6 +27,9 @@ func (c *Catalog) Named(class, oid uint32) *Entity {
 // NamedIn returns the object of a name in a schema, or nil.
 func (c *Catalog) NamedIn(class, schema uint32, name string) *Entity {
 	if schema == PgCatalogOID {
+		if o := c.systemNamed().later[objectName{class, name}]; o != nil && c.Level.Has(level.Collations) {
+			return o
+		}
 		return c.systemNamed().byName[objectName{class, name}]
 	}
 	for _, f := range textsearch.Filters() {

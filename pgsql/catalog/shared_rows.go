@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/level"
+	"polyreme/pgsql/syscat"
 	"polyreme/pgsql/types"
 )
 
@@ -128,7 +129,7 @@ func (l *loader) readShared() (err error) {
 func (c *Catalog) firstShared() *Shared {
 	s := &Shared{nextOID: FirstUserOID}
 	for _, t := range []*table{pgAuthID, pgAuthMembers, pgDatabase, pgTablespace, pgSHDescription} {
-		for values := range c.systemRows(t) {
+		for values := range systemRows(t, syscat.Select) {
 			s.read(t, values)
 		}
 	}

@@ -2,6 +2,7 @@ package collate
 
 import (
 	"bytes"
+	"strings"
 	"unicode"
 	"unicode/utf8"
 
@@ -9,7 +10,7 @@ import (
 	"golang.org/x/text/language"
 )
 
-// Casing says how a locale changes the case of letters. It is Simple, Turkish, or for ICU the tag of a language. There a
+// Casing says how a locale changes the case of letters. It is one of libc or of the provider builtin, or for ICU the tag of a language. There a
 // letter may become several, or depend on its neighbours: ß is SS.
 type Casing string
 
@@ -48,13 +49,18 @@ const (
 
 // Changer returns a function that appends a text in a case. It is for one goroutine.
 func (c Casing) Changer(to Case) func(dst, text []byte) []byte {
-	if to == Fold && (c == Simple || c == Turkish) {
+	if to == Fold && (c == Simple || c == Turkish || c == ASCII) {
 		to = Lower
 	} else if to == Fold {
-		folder := cases.Fold()
-		return func(dst, text []byte) []byte { return append(dst, folder.Bytes(text)...) }
+		return c.folder()
 	}
 	switch c {
+	case ASCII:
+		return byASCII(to)
+	case CodePoints:
+		return byCodePoint(to)
+	case Full:
+		return byFullMapping(to)
 	case Simple:
 		return byCharacter(nil, to)
 	case Turkish:
@@ -74,6 +80,23 @@ func (c Casing) Changer(to Case) func(dst, text []byte) []byte {
 		}
 		return dst
 	}
+}
+
+// turkishCapitals are the capitals that Turkish folds in its own way.
+var turkishCapitals = strings.NewReplacer("I", "ı", "İ", "i")
+
+// folder is Changer for Fold where that is not Lower.
+func (c Casing) folder() func(dst, text []byte) []byte {
+	full := cases.Fold()
+	switch c {
+	case CodePoints:
+		return foldCodePoints
+	case "tr", "az":
+		return func(dst, text []byte) []byte {
+			return append(dst, full.String(turkishCapitals.Replace(string(text)))...)
+		}
+	}
+	return func(dst, text []byte) []byte { return append(dst, full.Bytes(text)...) }
 }
 
 // titlePart finds the first letter, number or symbol of a word, and how far package cases would follow the word from there. That

@@ -50,6 +50,12 @@ const (
 	InvalidIndexes = V18
 	// SafePath: the functions that REFRESH MATERIALIZED VIEW, CREATE INDEX and REINDEX run see only pg_catalog and pg_temp.
 	SafePath = V18
+	// Collations: there are the provider builtin and the collations unicode, pg_c_utf8 and pg_unicode_fast. Locales of ICU get their
+	// standard form. LIKE and searches for a part of a text take a nondeterministic collation, and do not fail.
+	Collations = V18
+	// EdgeCases: input and functions refuse, accept and report odd values as version 18 does. No immutable function gives another
+	// value than at level 15, because an index may hold that value.
+	EdgeCases = V18
 	// BareColumns: pg_get_viewdef leaves out the name of the table before the columns of a query that has only one.
 	BareColumns = V18
 	// ExplainDetails: EXPLAIN shows the definitions of windows, rows with two decimals, and with ANALYZE the buffers.

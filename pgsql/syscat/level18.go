@@ -13,7 +13,7 @@ var level18 = sync.OnceValue(func() map[string]string {
 })
 
 // Names18 are the catalogs of a database's own that get rows at level 18.
-var Names18 = []string{"pg_class", "pg_type", "pg_attribute", "pg_proc", "pg_description"}
+var Names18 = []string{"pg_class", "pg_type", "pg_attribute", "pg_proc", "pg_collation", "pg_description"}
 
 // Open18 returns the rows that level 18 brings to a catalog. They replace all rows with the same value in the first column.
 func Open18(catalog string) *Table {

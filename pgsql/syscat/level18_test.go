@@ -66,8 +66,11 @@ func TestLevel18Rows(t *testing.T) {
 			rows[catalog] += row[0] + "\t" + escaper.Replace(row[1]) + "\n"
 		}
 	}
+	for _, row := range copyOut(t, conn, "SELECT oid, collname, collprovider, collencoding, colllocale FROM pg_collation WHERE oid IN (811, 963, 6411) ORDER BY 1") {
+		rows["pg_collation"] += fmt.Sprintf("%s\t%s\t\\N\t\\N\tcollprovider=%s\tcollencoding=%s\tcolliculocale=%s\n", row[0], row[1], row[2], row[3], row[4])
+	}
 	text := level18Heading
-	for _, catalog := range []string{"pg_class", "pg_type", "pg_attribute", "views", "pg_authid", "pg_description"} {
+	for _, catalog := range []string{"pg_class", "pg_type", "pg_attribute", "views", "pg_collation", "pg_authid", "pg_description"} {
 		text += "\n@" + catalog + "\n" + rows[catalog]
 	}
 	if text == file("level18") {

@@ -8,6 +8,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/collate"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgwire/pgerr"
@@ -18,7 +19,7 @@ var localeOptions = []string{"locale", "lc_collate", "lc_ctype", "locale_provide
 
 // setLocale gives a new database the locale that its options name, or that of its template.
 func (p Planner) setLocale(d, template *catalog.Database, options map[string]ast.DefArg) {
-	d.LocaleNames = p.localeNames(template.LocaleNames, options)
+	d.LocaleNames = p.localeNames(template.LocaleNames, template.Level, options)
 	for _, name := range []string{d.Collate, d.CType} {
 		if _, err := collate.Libc(name, name); errors.Is(err, collate.ErrUnknown) {
 			p.failf(-1, pgerr.WrongObjectType, "invalid locale name: \"%s\"", name)
@@ -37,7 +38,7 @@ func (p Planner) setLocale(d, template *catalog.Database, options map[string]ast
 }
 
 // localeNames changes those of a template by the options.
-func (p Planner) localeNames(names catalog.LocaleNames, options map[string]ast.DefArg) catalog.LocaleNames {
+func (p Planner) localeNames(names catalog.LocaleNames, at level.Level, options map[string]ast.DefArg) catalog.LocaleNames {
 	take := func(to *string, keys ...string) {
 		for _, key := range keys {
 			if options[key] != nil {
@@ -46,11 +47,14 @@ func (p Planner) localeNames(names catalog.LocaleNames, options map[string]ast.D
 		}
 	}
 	provider := ""
-	if take(&provider, "locale_provider"); strings.EqualFold(provider, "builtin") { // of PostgreSQL 17: code points, as C
+	if take(&provider, "locale_provider"); strings.EqualFold(provider, "builtin") && !at.Has(level.Collations) { // code points, as C
 		return catalog.LocaleNames{Provider: catalog.ProviderLibc, Collate: "C", CType: "C"}
 	} else if provider != "" {
-		if names.Provider = ddl.Provider(provider); names.Provider == 0 {
+		was := names.Provider
+		if names.Provider = ddl.Provider(provider, at); names.Provider == 0 {
 			p.failf(-1, pgerr.InvalidObjectDefinition, "unrecognized locale provider: %s", provider)
+		} else if names.Provider != was {
+			names.ICULocale = ""
 		}
 	}
 	take(&names.Collate, "locale", "lc_collate")
@@ -58,6 +62,11 @@ func (p Planner) localeNames(names catalog.LocaleNames, options map[string]ast.D
 	switch icu := names.Provider == catalog.ProviderICU; {
 	case !icu && options["icu_locale"] != nil:
 		p.failf(-1, pgerr.InvalidObjectDefinition, "ICU locale cannot be specified unless locale provider is ICU")
+	case names.Provider == catalog.ProviderBuiltin:
+		if take(&names.ICULocale, "locale", "builtin_locale"); names.ICULocale == "" {
+			p.failf(-1, pgerr.InvalidParameterValue, "LOCALE or BUILTIN_LOCALE must be specified")
+		}
+		names.ICULocale = ddl.BuiltinLocale(names.ICULocale)
 	case !icu:
 		names.ICULocale = ""
 	case names.ICULocale == "" && options["locale"] == nil && options["icu_locale"] == nil:

@@ -147,7 +147,7 @@ func (a *Analyzer) collating(fn *builtin.Function, args []tree.Expr) builtin.Col
 	if c.Rank == tree.Mixed && fn.Purpose() != "" && cat.Locale(c.OID) != cat.Locale(c.Other) {
 		a.Indeterminate(fn.Purpose())
 	}
-	return builtin.Collating{Order: k.Order(args...), Casing: cat.Locale(c.AsColumn().OID).Casing, Collation: k.SQLite(args...)}
+	return builtin.Collating{Order: k.Order(args...), Casing: cat.Locale(c.AsColumn().OID).Casing, Collation: k.SQLite(args...), Level: cat.Level}
 }
 
 // collatedOperator returns an operator as it is for the collation of its operands.

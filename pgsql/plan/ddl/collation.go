@@ -9,6 +9,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/collate"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -62,7 +63,7 @@ func (d *Planner) readCollation(options []ast.DefElem) *catalog.Collation {
 		}
 	}
 	if given["provider"] != nil {
-		if names.Provider = Provider(value("provider")); names.Provider == 0 {
+		if names.Provider = Provider(value("provider"), d.names.Catalog.Level); names.Provider == 0 {
 			d.failf(-1, pgerr.InvalidObjectDefinition, "unrecognized collation provider: %s", value("provider"))
 		}
 	}
@@ -73,9 +74,17 @@ func (d *Planner) readCollation(options []ast.DefElem) *catalog.Collation {
 		return d.optionText(cmp.Or(given["locale"], given[name]))
 	}
 	encoding := int64(-1)
-	if names.Provider == catalog.ProviderICU {
-		names.ICULocale = required("locale")
-	} else if names.Collate, names.CType, encoding = required("lc_collate"), required("lc_ctype"), utf8Encoding; !deterministic {
+	switch names.Provider {
+	case catalog.ProviderICU:
+		names.ICULocale = d.standardLocale(required("locale"))
+	case catalog.ProviderBuiltin:
+		if names.ICULocale = BuiltinLocale(required("locale")); names.ICULocale != "C" {
+			encoding = utf8Encoding
+		}
+	default:
+		names.Collate, names.CType, encoding = required("lc_collate"), required("lc_ctype"), utf8Encoding
+	}
+	if !deterministic && names.Provider != catalog.ProviderICU {
 		d.failf(-1, pgerr.FeatureNotSupported, "nondeterministic collations not supported with this provider")
 	}
 	if _, err := names.Locale(deterministic); err != nil {
@@ -93,9 +102,56 @@ func (d *Planner) newCollation(names catalog.LocaleNames, deterministic bool, en
 // utf8Encoding is its number in the catalogs.
 const utf8Encoding = 6
 
-// Provider returns the provider of locales that has a name, 0 for none.
-func Provider(name string) byte {
+// Provider returns the provider of locales that has a name at a level, 0 for none.
+func Provider(name string, at level.Level) byte {
+	if strings.EqualFold(name, "builtin") && at.Has(level.Collations) {
+		return catalog.ProviderBuiltin
+	}
 	return map[string]byte{"libc": catalog.ProviderLibc, "icu": catalog.ProviderICU}[strings.ToLower(name)]
+}
+
+// BuiltinLocale returns the name by which the catalog has a locale of the provider builtin.
+func BuiltinLocale(name string) string {
+	if name == "C.UTF8" {
+		return "C.UTF-8"
+	}
+	return name
+}
+
+// standardLocale returns the name by which the catalog has a locale of ICU, and reports what is doubtful about it.
+func (d *Planner) standardLocale(name string) string {
+	if !d.names.Catalog.Level.Has(level.Collations) {
+		return name
+	}
+	tag, ok := collate.Tag(name)
+	if !ok {
+		d.doubtLocale("could not convert locale name \"%s\" to language tag: U_ILLEGAL_ARGUMENT_ERROR", name)
+		return name
+	} else if tag != name {
+		d.names.Notice(pgerr.SuccessfulCompletion, "using standard form \"%s\" for ICU locale \"%s\"", tag, name)
+	}
+	if language, _, _ := strings.Cut(tag, "-"); !collate.IsLanguage(language) {
+		d.doubtLocale("ICU locale \"%s\" has unknown language \"%s\"", tag, language)
+	}
+	return tag
+}
+
+// doubtLocale reports a fault in the name of a locale as icu_validation_level says.
+func (d *Planner) doubtLocale(format string, args ...any) {
+	severity := "warning"
+	if d.names.Options.Setting != nil {
+		var err error
+		severity, err = d.names.Options.Setting("icu_validation_level")
+		d.names.Check(-1, err)
+	}
+	switch severity {
+	case "error":
+		d.failf(-1, pgerr.InvalidParameterValue, format, args...)
+	case "warning":
+		d.names.Warning(pgerr.InvalidParameterValue, format, args...)
+	case "notice":
+		d.names.Notice(pgerr.InvalidParameterValue, format, args...)
+	}
 }
 
 // collationOptions returns those of CREATE COLLATION by name. A version is that of the server which has made a dump, and says nothing here.
@@ -126,7 +182,11 @@ const localesHint = "The manual's page on collations lists the locales and their
 // LocaleError is what a client is told of an error of catalog.LocaleNames.Locale.
 func LocaleError(names catalog.LocaleNames, err error) *pgerr.Error {
 	if _, invalid := errors.AsType[*collate.InvalidError](err); invalid {
-		return pgerr.New(pgerr.InvalidParameterValue, "could not open collator for locale \"%s\": %v", names.ICULocale, err)
+		return pgerr.New(pgerr.InvalidParameterValue, "could not open collator for locale \"%s\": U_ILLEGAL_ARGUMENT_ERROR", names.ICULocale).
+			WithDetail("The locale has an %v.", err)
+	}
+	if names.Provider == catalog.ProviderBuiltin {
+		return pgerr.New(pgerr.WrongObjectType, "invalid locale name \"%s\" for builtin provider", names.ICULocale)
 	}
 	if !errors.Is(err, collate.ErrUnknown) {
 		return pgerr.Unsupported("%v", err).WithHint("%s", localesHint)
