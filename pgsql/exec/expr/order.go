@@ -56,6 +56,9 @@ func (o Order) ForEquality() Order {
 	return o
 }
 
+// Blurs tells whether it takes texts or rows for equal that other comparisons tell apart.
+func (o Order) Blurs() bool { return !o.texts.Deterministic() || types.IsRow(o.oid) }
+
 // CompareBytes is the collation itself, or nil.
 func (o *Order) CompareBytes() func(a, b []byte) int { return o.compare }
 

@@ -118,7 +118,7 @@ func onlyReads(keys []sortKey, of relation) func(*expr.Expr) bool {
 	own := of.props().outputs
 	others := own.Without(slotsOfKeys(keys))
 	return func(x *expr.Expr) bool {
-		if !known(x, others) {
+		if !known(x, others) || slices.ContainsFunc(keys, func(k sortKey) bool { return k.order.Blurs() && tellsApart(x, k) }) {
 			return false
 		} else if x.Reads().Within(own) && !x.Costly() {
 			return true
@@ -129,6 +129,19 @@ func onlyReads(keys []sortKey, of relation) func(*expr.Expr) bool {
 			return x.Reads().Has(k.x.Slot) && collation != "" && collation != x.Order.Collation
 		})
 	}
+}
+
+// tellsApart tells whether an expression may differ for values that are equal as a key: it does more with the key than to
+// compare it in the key's own order, or to ask whether it is NULL.
+func tellsApart(x *expr.Expr, key sortKey) bool {
+	if !x.Reads().Has(key.x.Slot) {
+		return false
+	} else if x.Kind == expr.Column || x.Query != nil {
+		return true
+	}
+	compares := x.Kind == expr.Compare || x.Kind == expr.In || x.Kind == expr.InArray
+	blind := x.Kind == expr.IsNull || compares && x.Order.Collation == key.order.Collation
+	return slices.ContainsFunc(x.Args, func(arg *expr.Expr) bool { return !(blind && arg.Kind == expr.Column) && tellsApart(arg, key) })
 }
 
 // distinctOn gives the first of the rows of its sorted input that agree in some keys.
