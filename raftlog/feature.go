@@ -63,6 +63,7 @@ const (
 	DomainRanges          // the bounds of a type of ranges may have a domain
 	PatternBrackets       // a brace that begins no bound is a character of a regular expression, and brackets of SIMILAR TO nest
 	Vectors               // the extension vector can be installed
+	BaseTypes             // a schema may declare shell types and base types
 	SmallExtensions       // the extensions moddatetime and tsm_system_rows can be installed
 	LaterDialect          // definitions and writes may have the syntax, the functions and the input forms of PostgreSQL 16 to 18
 	Subscriptions         // databases have subscriptions and replication origins
@@ -117,6 +118,7 @@ var formats = [featureCount]Version{
 	DomainRanges:          Version7,
 	PatternBrackets:       Version7,
 	Vectors:               Version7,
+	BaseTypes:             Version7,
 	SmallExtensions:       Version7,
 	LaterDialect:          Version7,
 	Subscriptions:         Version7,

@@ -30,6 +30,7 @@ func convert(how func([]byte) ([]byte, error), oid types.OID, format int16, data
 }
 
 func textual(t *types.Type) bool {
+	t = types.ByOID(types.StoredAs(t.OID))
 	return t.Category == 'S' || t.Kind == 'e' || t.OID == types.JSONOID || t.OID == types.JSONBOID || t.OID == types.XMLOID
 }
 

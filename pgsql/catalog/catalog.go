@@ -367,6 +367,7 @@ type Type struct {
 	Version   uint64
 
 	Enum *types.Enum
+	Form *BaseForm // of a base type that a schema declares; it is replaced, never changed
 
 	// Subtype is the domain that the bounds of a type of ranges have, or 0.
 	Subtype types.OID

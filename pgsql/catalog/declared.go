@@ -79,8 +79,10 @@ func (c *Catalog) addType(t *Type) {
 		return
 	}
 	for _, t := range [...]*Type{t, t.arrayOver()} {
-		c.types.set(t.OID, t)
-		c.typeNames.set(objectName{t.Schema, t.Name}, t)
+		if t.OID != 0 { // a shell type has no array
+			c.types.set(t.OID, t)
+			c.typeNames.set(objectName{t.Schema, t.Name}, t)
+		}
 	}
 }
 
@@ -148,6 +150,9 @@ func (w *rowWriter) declared(t *Type, domain Domain) {
 	switch {
 	case t == nil:
 		return
+	case t.Form != nil || types.IsShell(t.OID):
+		w.base(t)
+		return
 	case t.Enum != nil:
 		w.enum(t)
 	case t.Kind != 'd':
@@ -188,6 +193,9 @@ func (l *loader) readTypes() error {
 			l.types[t.OID] = t
 			return nil
 		})
+	if err == nil {
+		err = l.readBaseTypes()
+	}
 	if err != nil {
 		return err
 	}

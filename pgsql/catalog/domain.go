@@ -102,10 +102,12 @@ func (d Domain) Value(physical string) *Relation {
 func (r *Relation) IsValue() bool { return r != nil && r.OID == 0 }
 
 // DefaultOf returns the expression of what a column gets where no value is given, "" for NULL:
-// its own default, or that of its domain.
+// its own default, or that of its domain or its base type.
 func (c *Catalog) DefaultOf(column *Column) string {
 	if column.Default == "" && column.Domain != 0 && column.Generated == 0 {
 		return c.types.get(column.Domain).Default
+	} else if column.Default == "" && types.IsBase(column.Type) && column.Generated == 0 {
+		return c.types.get(column.Type).Default
 	}
 	return column.Default
 }

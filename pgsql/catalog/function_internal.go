@@ -12,7 +12,8 @@ import (
 // Functions in LANGUAGE internal
 //
 // Such a function gives a built-in one another name or other attributes, mostly IMMUTABLE for an index. It runs as a function in SQL
-// that calls the built-in one, and only pg_proc and its definition show the language internal.
+// that calls the built-in one, and only pg_proc and its definition show the language internal. In that body a base type
+// and the built-in type that it is stored as can be cast to each other (lookup.InternalBody).
 
 const internalLanguage = "internal"
 
@@ -57,5 +58,8 @@ func (f *Function) CallInternal() *builtin.Function {
 	}
 	f.Internal, f.Language = f.Body, "sql"
 	f.Body = "SELECT pg_catalog." + QuoteIdent(own.Name) + "(" + strings.Join(args, ", ") + ")"
+	if types.IsBase(f.ResultType) || types.IsShell(f.ResultType) {
+		f.Body += "::" + TypeMark(f.ResultType)
+	}
 	return own
 }

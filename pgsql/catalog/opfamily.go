@@ -25,6 +25,7 @@ type OperatorFamily struct{ Method uint32 }
 type OperatorClass struct {
 	Method, Family uint32
 	Input, Storage types.OID // Storage is 0 where it is the same
+	Default        bool      // only a class of a base type can be
 }
 
 // FamilyMember is a row of pg_amop or pg_amproc. The name of its entity is the OID of its family.
@@ -189,11 +190,11 @@ func (k *OperatorClass) Needs() []Named {
 }
 
 func (k *OperatorClass) row(w *rowWriter, x *Entity) {
-	w.add(pgOpclass, x.inSchemaRow(number(k.Method), number(k.Family), number(k.Input), flag(false), number(k.Storage))...)
+	w.add(pgOpclass, x.inSchemaRow(number(k.Method), number(k.Family), number(k.Input), flag(k.Default), number(k.Storage))...)
 }
 
 func readOperatorClass(v []types.Value) *Entity {
-	return readInSchema(v, &OperatorClass{oidOf(v[4]), oidOf(v[5]), types.OID(oidOf(v[6])), types.OID(oidOf(v[8]))})
+	return readInSchema(v, &OperatorClass{oidOf(v[4]), oidOf(v[5]), types.OID(oidOf(v[6])), types.OID(oidOf(v[8])), v[7].Bool()})
 }
 
 func (k *OperatorClass) describe(p *Printer, x *Entity) string {

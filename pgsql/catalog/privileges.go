@@ -270,7 +270,7 @@ func (c *Catalog) Holdings(role uint32) (all []Holding) {
 		}
 	}
 	for _, t := range c.types.all() {
-		if t.Kind != 'b' && t.Relation == 0 {
+		if (t.Kind != 'b' || t.Form != nil) && t.Relation == 0 {
 			note(c.Object(PgTypeOID, uint32(t.OID)))
 		}
 	}

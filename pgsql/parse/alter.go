@@ -210,7 +210,8 @@ func (p *parser) alterType() ast.Stmt {
 		p.advance()
 		return &ast.AlterObjectSchemaStmt{Object: ast.ObjectType_, Names: name, NewSchema: p.colID()}
 	case p.at2(kwSet, '('):
-		return p.unsupported("ALTER TYPE")
+		p.advance()
+		return &ast.AlterBaseTypeStmt{Name: name, Options: p.relOptions()}
 	}
 	s := &ast.AlterTableStmt{Rel: p.rangeVarOf(at, name), Object: ast.ObjectType_}
 	for {

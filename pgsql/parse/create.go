@@ -216,10 +216,11 @@ func (p *parser) createType() ast.Stmt {
 	at := p.here()
 	name := p.anyName()
 	if !p.accept(kwAs) {
+		s := &ast.CreateBaseTypeStmt{Name: name}
 		if p.at('(') {
-			return p.unsupported("CREATE TYPE")
+			s.Options = p.relOptions()
 		}
-		return &ast.Unsupported{Kind: "CREATE TYPE"}
+		return s
 	}
 	switch {
 	case p.accept(kwEnum):

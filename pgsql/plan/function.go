@@ -42,6 +42,9 @@ type bodyCheck struct {
 func (b *bodyCheck) check() {
 	stmts, err := parse.Parse(b.f.Body)
 	b.fail(err)
+	if slices.ContainsFunc(b.f.ArgTypes, types.IsShell) || types.IsShell(b.f.ResultType) {
+		return // it cannot be called before the type is defined
+	}
 	if slices.ContainsFunc(b.f.ArgTypes, typeconv.IsPolymorphic) || slices.Contains(b.f.ArgTypes, types.InternalOID) {
 		return
 	}

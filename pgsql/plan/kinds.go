@@ -44,6 +44,8 @@ func allKinds() []kind {
 		changes("CREATE TYPE", (*ddl.Planner).CreateEnum),
 		changes("CREATE TYPE", (*ddl.Planner).CreateRange),
 		changes("CREATE TYPE", (*ddl.Planner).CreateComposite),
+		changes("CREATE TYPE", (*ddl.Planner).CreateBaseType),
+		changes("ALTER TYPE", (*ddl.Planner).AlterBaseType),
 		changes("ALTER TYPE", (*ddl.Planner).AlterEnum),
 		planned(planner.createFunction),
 		changesAs(func(s *ast.AlterFunctionStmt) string { return "ALTER " + objectWord(s.Object) }, (*ddl.Planner).AlterFunction),

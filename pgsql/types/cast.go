@@ -52,6 +52,9 @@ func IsInteger(oid OID) bool { return oid == Int2OID || oid == Int4OID || oid ==
 // other, so that a cast has nothing to do. PostgreSQL's binary casts are more: there an int4
 // and an oid have the same bytes.
 func SameStorage(from, to OID) bool {
+	if IsBase(from) || IsBase(to) {
+		return StoredAs(from) == StoredAs(to) || IsText(StoredAs(from)) && (StoredAs(to) == TextOID || StoredAs(to) == VarcharOID) && from != UnknownOID
+	}
 	if from == to || IsComposite(from) && to == RecordOID {
 		return true
 	}
@@ -171,6 +174,11 @@ func isOIDLike(oid OID) bool {
 }
 
 func convertOther(from, to OID, typmod int32, v Value, env *Env) (Value, error) {
+	if IsBase(from) || IsBase(to) {
+		if r, done, err := convertBase(from, to, v, env); done {
+			return r, err
+		}
+	}
 	if f := conversionOf(from, to); f != nil {
 		return f(v, typmod)
 	}

@@ -18,7 +18,7 @@ import (
 //	0x70000000 + 8 n + 3    the array over it
 //	0x70000000 + 8 n + 4    a composite type: the rows of the relation n
 //	0x70000000 + 8 n + 5    the array over it
-//	0x70000000 + 8 n + 6    a type of an extension, whose number is in the program, or of ranges
+//	0x70000000 + 8 n + 6    a type of an extension, whose number is in the program, of ranges, or a base type
 //	0x70000000 + 8 n + 7    the array over it
 //
 // No other object gets an OID of this range (service/oid).
@@ -73,7 +73,7 @@ func declaredByOID(oid OID) *Type {
 	case 1, 5:
 		t = arrayType(declaredByOID(oid - 1))
 	case 6, 7:
-		t = cmp.Or(extensionTypes[oid], declaredRange(oid))
+		t = cmp.Or(extensionTypes[oid], declaredRange(oid), declaredBase(oid))
 	}
 	if t == nil {
 		return nil

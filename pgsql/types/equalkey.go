@@ -12,6 +12,7 @@ func ByElements(oid OID) bool { return Collation(ElemOf(oid)) != "" }
 // AppendEqualKey appends bytes that are the same for all values of a type which Compare takes for equal. Values that are
 // not equal mostly get others.
 func AppendEqualKey(dst []byte, oid OID, v Value) []byte {
+	oid = StoredAs(oid)
 	switch collation, elem := Collation(oid), ElemOf(oid); {
 	case v.IsNull():
 		return append(dst, 0)

@@ -172,8 +172,8 @@ func StrictDecl(oid OID) string {
 	return cmp.Or(t.class, "TEXT")
 }
 
-// Unordered tells whether values of a type can be neither sorted nor grouped.
+// Unordered tells whether values of a type can be neither sorted nor grouped. An operator class may give a base type an order.
 func Unordered(oid OID) bool {
 	t := ByOID(oid)
-	return oid == JSONOID || oid == JsonpathOID || oid == XMLOID || t != nil && t.Category == 'G'
+	return oid == JSONOID || oid == JsonpathOID || oid == XMLOID || IsBase(oid) || t != nil && t.Category == 'G'
 }

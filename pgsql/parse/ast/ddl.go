@@ -99,6 +99,18 @@ type AlterExtensionStmt struct {
 	Version string
 }
 
+// CreateBaseTypeStmt is CREATE TYPE with a list of attributes. Without Options it makes a shell type.
+type CreateBaseTypeStmt struct {
+	Name    []string
+	Options []DefElem
+}
+
+// AlterBaseTypeStmt is ALTER TYPE … SET (…).
+type AlterBaseTypeStmt struct {
+	Name    []string
+	Options []DefElem
+}
+
 // CreateRangeStmt is CREATE TYPE … AS RANGE.
 type CreateRangeStmt struct {
 	Name    []string
@@ -386,6 +398,8 @@ func (*AlterObjectSchemaStmt) stmt()      {}
 func (*CommentStmt) stmt()                {}
 func (*CreateExtensionStmt) stmt()        {}
 func (*AlterExtensionStmt) stmt()         {}
+func (*CreateBaseTypeStmt) stmt()         {}
+func (*AlterBaseTypeStmt) stmt()          {}
 func (*CreateRangeStmt) stmt()            {}
 func (*CreateEnumStmt) stmt()             {}
 func (*AlterEnumStmt) stmt()              {}

@@ -19,6 +19,7 @@ func (p Planner) Authorize(stmt ast.Stmt) {
 		*ast.CreateEnumStmt, *ast.CreateRangeStmt, *ast.CompositeTypeStmt, *ast.CreateDomainStmt,
 		*ast.CreateAggregateStmt, *ast.CreateOperatorStmt, *ast.CreateCastStmt, *ast.CreateCollationStmt,
 		*ast.CreateTSConfigStmt, *ast.CreateTSDictionaryStmt, *ast.CreateConversionStmt: // by Change
+	case *ast.CreateBaseTypeStmt, *ast.AlterBaseTypeStmt: // Their planners ask for a superuser.
 	case *ast.ExtensionConfigStmt: // It works only within a script, which a superuser has started.
 	case *ast.CreateEventTrigStmt, *ast.AlterTableMoveAllStmt, *ast.WrapperStmt, *ast.UserMappingStmt, *ast.ImportForeignSchemaStmt,
 		*ast.CreateOpClassStmt, *ast.CreateOpFamilyStmt, *ast.AlterOpFamilyStmt, *ast.CreateTSParserStmt, *ast.CreateTSTemplateStmt, *ast.CreateAmStmt: // by their planners

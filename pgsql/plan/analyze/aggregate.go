@@ -144,7 +144,7 @@ func (a *Analyzer) sortKey(sb ast.SortBy, x tree.Expr) tree.SortKey {
 
 // unordered tells whether a type has no order, or has a field without one.
 func (a *Analyzer) unordered(t types.OID) bool {
-	return types.Unordered(t) || types.IsComposite(t) && slices.ContainsFunc(a.names.FieldsOf(t), func(f types.RecordField) bool { return a.unordered(f.Type) })
+	return a.names.Unordered(t) || types.IsComposite(t) && slices.ContainsFunc(a.names.FieldsOf(t), func(f types.RecordField) bool { return a.unordered(f.Type) })
 }
 
 // sortable raises 42883 for a type without an order.
@@ -163,7 +163,10 @@ func (a *Analyzer) groupable(x tree.Expr) {
 	if e := types.ElemOf(t); e != 0 && typeconv.Category(t) == 'A' {
 		t = e
 	}
-	if types.Unordered(t) {
+	if types.IsBase(t) && a.names.Unordered(t) && a.names.Catalog.DefaultClass("hash", t) != nil {
+		a.fail(x.Position(), pgerr.Unsupported("grouping by the hash operator class of type %s is not supported", a.names.TypeText(t)).
+			WithHint("Give the type a default operator class for btree, or group by a cast."))
+	} else if a.names.Unordered(t) {
 		a.failf(x.Position(), pgerr.UndefinedFunction, "could not identify an equality operator for type %s", a.names.TypeText(x.Type()))
 	}
 }

@@ -157,6 +157,9 @@ func (a *Analyzer) bodyQuery(b *body, sel *ast.SelectStmt) *tree.Query {
 	return q
 }
 
+// Internal implements lookup.InternalBody.
+func (b *body) Internal() bool { return b.of.Internal != "" }
+
 // Variable implements ast.Variables: columns go before arguments.
 func (b *body) Variable(names []string) (*ast.Variable, error) {
 	if len(names) > 1 && names[0] == b.of.Name {

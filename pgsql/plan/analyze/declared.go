@@ -69,7 +69,8 @@ func (a *Analyzer) declaredCast(k *catalog.Cast, x tree.Expr, typmod int32, ctx 
 	pos := x.Position()
 	switch k.Method {
 	case 'b':
-		return &tree.Cast{Base: tree.Typed(k.Target, -1, pos), X: x, Explicit: ctx == typeconv.Explicit, Implicit: ctx != typeconv.Explicit}
+		run := !types.SameStorage(k.Source, k.Target)
+		return &tree.Cast{Base: tree.Typed(k.Target, -1, pos), X: x, Run: run, Explicit: ctx == typeconv.Explicit, Implicit: ctx != typeconv.Explicit}
 	case 'i':
 		for _, to := range [...]types.OID{types.TextOID, k.Target} {
 			if x.Type() != to {

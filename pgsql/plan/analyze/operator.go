@@ -37,7 +37,7 @@ func (a *Analyzer) makeOp(name ast.Operator, left, right tree.Expr, pos int) tre
 			if l.Written() && r.Written() {
 				return a.compareRows(name, asWritten(l), asWritten(r), pos)
 			}
-			at := slices.IndexFunc(l.Args, func(x tree.Expr) bool { return types.Unordered(x.Type()) })
+			at := slices.IndexFunc(l.Args, func(x tree.Expr) bool { return a.names.Unordered(x.Type()) })
 			switch {
 			case at < 0 || l.Whole:
 			case name.Is("=") || name.Is("<>"):

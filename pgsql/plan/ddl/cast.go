@@ -97,7 +97,11 @@ func (d *Planner) checkBinaryCast(k *catalog.Cast) {
 	if !d.names.Role().Superuser {
 		d.failf(-1, pgerr.InsufficientPrivilege, "must be superuser to create a cast WITHOUT FUNCTION")
 	}
-	if !types.SameStorage(k.Source, k.Target) && k.Source != k.Target {
+	source, target := d.names.Catalog.Layout(k.Source), d.names.Catalog.Layout(k.Target)
+	if source.Storage = target.Storage; source != target && (types.IsBase(k.Source) || types.IsBase(k.Target)) {
+		d.failf(-1, pgerr.InvalidObjectDefinition, "source and target data types are not physically compatible")
+	}
+	if !types.SameStorage(k.Source, k.Target) && !types.Reinterprets(k.Source, k.Target) {
 		d.fail(-1, pgerr.Unsupported("a cast from %s to %s WITHOUT FUNCTION is not supported", d.typeText(k.Source), d.typeText(k.Target)).
 			WithHint("Create it WITH INOUT or WITH FUNCTION."))
 	}

@@ -210,6 +210,9 @@ func (d *Planner) adoptIndex(r *catalog.Relation, def *ast.Constraint, primary b
 
 // checkIndexable refuses types that the access method has no operator class for.
 func (d *Planner) checkIndexable(oid types.OID, method string) {
+	if types.IsBase(oid) && method == "btree" && !d.names.Unordered(oid) {
+		return
+	}
 	if !d.names.Catalog.HasOpClass(catalog.OpClassByOID(catalog.DefaultOpClass(method, oid))) {
 		d.fail(-1, pgerr.New(pgerr.UndefinedObject, "data type %s has no default operator class for access method \"%s\"", d.names.TypeText(oid), method).
 			WithHint("You must specify an operator class for the index or define a default operator class for the data type."))

@@ -33,6 +33,9 @@ func (d *Planner) CreateDomain(s *ast.CreateDomainStmt) *Change {
 	if t.Collation = value.Collation; over != 0 {
 		of := d.names.Catalog.Domain(over)[0]
 		t.Base, t.Typmod, t.Default, t.DefaultText = over, -1, of.Default, of.DefaultText
+	} else if types.IsBase(oid) {
+		of := d.names.Catalog.TypeByOID(oid)
+		t.Default, t.DefaultText = of.Default, of.DefaultText
 	}
 	var null, notNull, hasDefault bool
 	for _, k := range s.Constraints {

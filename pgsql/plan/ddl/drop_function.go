@@ -33,6 +33,11 @@ func (d *dropper) dropFunction(f *catalog.Function, name string) {
 	}
 	d.functions[uint32(f.OID)] = true
 	d.needing(name, catalog.Named{Class: catalog.PgProcOID, OID: uint32(f.OID)})
+	for _, t := range d.names.Catalog.Types() {
+		if t.Calls(uint32(f.OID)) && !d.types[t.OID] {
+			d.dropDependentType(t, name)
+		}
+	}
 	d.triggerUsers(name, func(t *catalog.Trigger) bool { return t.Function == uint32(f.OID) })
 	d.users(name, func(text string) bool { return slices.Contains(catalog.UsedFunctions(text), uint32(f.OID)) })
 }

@@ -60,6 +60,9 @@ func (d *Planner) replaceFunction(s *ast.CreateFunctionStmt, old, f *catalog.Fun
 	if len(f.Defaults) < len(old.Defaults) {
 		refuse("cannot remove parameter defaults from existing function")
 	}
+	if f.Internal != old.Internal && slices.ContainsFunc(d.names.Catalog.Types(), func(t *catalog.Type) bool { return t.Calls(uint32(old.OID)) }) {
+		d.fail(-1, pgerr.Unsupported("changing a function of a base type is not supported").WithHint("Create another type, and convert the columns to it."))
+	}
 	d.checkReplaced(catalog.Named{Class: catalog.PgProcOID, OID: uint32(old.OID)})
 	changed := d.Edit.Function(uint32(old.OID))
 	call := *f.Function
@@ -146,7 +149,11 @@ func (d *Planner) signatureText(f *catalog.Function) string {
 func (d *Planner) argTypes(o *ast.ObjectWithArgs) []types.OID {
 	var args []types.OID
 	for _, t := range o.Args {
-		args = append(args, d.names.SignatureType(t))
+		if shell := d.names.Shell(t); shell != nil {
+			args = append(args, shell.OID)
+		} else {
+			args = append(args, d.names.SignatureType(t))
+		}
 	}
 	return args
 }

@@ -61,7 +61,7 @@ func (d *Planner) readSignature(f *catalog.Function, s *ast.CreateFunctionStmt) 
 		if !d.names.TypeExists(p.Type) {
 			d.failf(-1, pgerr.UndefinedObject, "type %s does not exist", strings.Join(p.Type.Names, "."))
 		}
-		oid := d.names.SignatureType(p.Type)
+		oid := d.signatureType(f, p.Type, false)
 		mode := map[ast.ParamMode]string{ast.ParamOut: "o", ast.ParamInOut: "b", ast.ParamVariadic: "v", ast.ParamTable: "t"}[p.Mode]
 		if mode == "" {
 			mode = "i"
@@ -175,7 +175,7 @@ func (d *Planner) readResult(f *catalog.Function, s *ast.CreateFunctionStmt, out
 	case s.Returns != nil:
 		result := *s.Returns
 		result.At = ast.NoPos
-		f.ResultType, f.ReturnsSet = d.names.SignatureType(&result), s.Returns.SetOf
+		f.ResultType, f.ReturnsSet = d.signatureType(f, &result, true), s.Returns.SetOf
 		if required != 0 && f.ResultType != required {
 			d.failf(-1, pgerr.InvalidFunctionDefinition, "function result type must be %s because of OUT parameters", d.names.TypeText(required))
 		}

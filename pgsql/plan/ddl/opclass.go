@@ -6,6 +6,7 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 )
@@ -46,7 +47,9 @@ func (d *Planner) CreateOpClass(s *ast.CreateOpClassStmt) *Change {
 		d.failf(-1, pgerr.InvalidObjectDefinition, "storage type cannot be different from data type for access method \"%s\"", s.Class.Using)
 	}
 	x = d.addOperatorGroup(x)
-	if s.Default {
+	if s.Default && types.IsBase(class.Input) {
+		d.makeDefaultClass(x, class, members.members)
+	} else if s.Default {
 		d.refuseDefaultClass(x, class)
 	}
 	members.add(x.OID)
@@ -70,10 +73,14 @@ func (d *Planner) familyOfClass(class *catalog.Entity, s *ast.CreateOpClassStmt)
 func (d *Planner) refuseDefaultClass(x *catalog.Entity, class *catalog.OperatorClass) {
 	old := catalog.OpClassByOID(catalog.DefaultOpClass(catalog.AccessMethodName(class.Method), class.Input))
 	if d.names.Catalog.HasOpClass(old) && old.Input == class.Input {
-		d.fail(-1, pgerr.New(pgerr.DuplicateObject, "could not make operator class \"%s\" be default for type %s", x.Name, d.typeText(class.Input)).
-			WithDetail("Operator class \"%s\" already is the default.", old.Name))
+		d.failSecondDefault(x, class, old.Name)
 	}
 	d.fail(-1, pgerr.Unsupported("a user-defined default operator class is not supported").WithHint("Sort, group and index by an expression of a built-in type."))
+}
+
+func (d *Planner) failSecondDefault(x *catalog.Entity, class *catalog.OperatorClass, first string) {
+	d.fail(-1, pgerr.New(pgerr.DuplicateObject, "could not make operator class \"%s\" be default for type %s", x.Name, d.typeText(class.Input)).
+		WithDetail("Operator class \"%s\" already is the default.", first))
 }
 
 func (d *Planner) addOperatorGroup(x *catalog.Entity) *catalog.Entity {
@@ -117,6 +124,7 @@ func (d *Planner) declaredOpClass(method string, name []string) *catalog.Entity 
 
 // keyUsers notes the tables whose partition keys need an operator class or a member of a family that goes.
 func (d *dropper) keyUsers(x *catalog.Entity, name string) {
+	d.classUsers(x, name)
 	for _, r := range d.names.Catalog.Relations() {
 		if r.Index == nil && d.names.Catalog.KeyUses(r.Key, x) && !d.going[r.OID] {
 			d.depend(r, d.describe(r)+" depends on "+name)

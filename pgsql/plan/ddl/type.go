@@ -47,6 +47,8 @@ func (d *Planner) declaredType(names []string) *catalog.Type {
 	case t.Elem != 0:
 		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot alter array type %s", d.typeText(oid)).
 			WithHint("You can alter type %s, which will alter the array type as well.", d.typeText(t.Elem)))
+	case types.IsShell(oid):
+		d.failf(-1, pgerr.UndefinedObject, "type \"%s\" is only a shell", strings.Join(names, "."))
 	case t.Relation != 0:
 		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "%s is a table's row type", d.typeText(oid)).WithHint("Use ALTER TABLE instead."))
 	}
@@ -149,6 +151,10 @@ func (d *dropper) dropType(t *catalog.Type, name string) {
 	d.types[t.OID] = true
 	if _, multi := types.RangeKin(t.OID); t.Kind == 'r' {
 		defer d.dropType(d.names.Catalog.TypeByOID(multi), "type "+d.typeText(multi))
+	}
+	if types.IsShell(t.OID) { // it has no array, and only functions can have it
+		d.functionsOfType(name, func(oid types.OID) bool { return oid == t.OID })
+		return
 	}
 	d.functionsOfType(name, func(oid types.OID) bool { return oid == t.OID || oid == t.Array })
 	at := len(d.blockers)

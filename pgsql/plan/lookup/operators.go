@@ -92,6 +92,9 @@ func (l *Names) OperatorOverDomains(name ast.Operator, left, right types.OID) *b
 // DeclaredCast returns the cast that has been created between two types, if it applies in a context. Texts of the catalog
 // mean the casts that were there when they were made.
 func (l *Names) DeclaredCast(source, target types.OID, ctx typeconv.Context) *catalog.Cast {
+	if k := l.storageCast(source, target); k != nil {
+		return k
+	}
 	x := l.Catalog.Cast(source, target)
 	if x == nil || l.stored() && typeconv.FindPathway(target, source, ctx) != typeconv.PathNone {
 		return nil

@@ -64,6 +64,7 @@ func (l *Names) ValueType(t *ast.TypeName) (oid types.OID, typmod int32, domain 
 
 // plainType adds the modifiers and array bounds.
 func (l *Names) plainType(oid types.OID, t *ast.TypeName) (types.OID, int32) {
+	l.checkDefined(oid, t)
 	typmod := l.typmod(oid, t)
 	if len(t.ArrayBounds) > 0 {
 		array := types.ArrayOf(oid)
@@ -93,7 +94,7 @@ func (l *Names) lookupType(t *ast.TypeName) types.OID {
 	name := t.Names[len(t.Names)-1]
 	switch len(t.Names) {
 	case 1:
-		if oid := catalog.MarkedType(name); oid != 0 && l.stored() {
+		if oid := catalog.MarkedType(name); oid != 0 && (l.stored() || l.inInternalBody()) {
 			l.UseType(oid)
 			return oid
 		}

@@ -173,7 +173,7 @@ func Foldable(oid types.OID) bool {
 // DependsOnSettings tells whether the conversion of a value may give another one later, or
 // under other settings of the session, such as TimeZone and DateStyle.
 func DependsOnSettings(source, target types.OID) bool {
-	source, target = cmp.Or(ElemOf(source), source), cmp.Or(ElemOf(target), target)
+	source, target = types.StoredAs(cmp.Or(ElemOf(source), source)), types.StoredAs(cmp.Or(ElemOf(target), target))
 	enum := func(oid types.OID) bool { return types.IsDeclared(oid) && !types.OfExtension(oid) }
 	if enum(source) || enum(target) {
 		return true // its labels may change
@@ -219,7 +219,7 @@ var timeWithOffset = regexp.MustCompile(`^[0-9]+:[0-9:. ]+[+-][0-9:]+$`)
 // DependsOnTime tells whether the input text of a date or time means another
 // value at another time: 'now', 'today' and their kin.
 func DependsOnTime(oid types.OID, text []byte) bool {
-	switch oid {
+	switch oid = types.StoredAs(oid); oid {
 	case types.DateOID, types.TimeOID, types.TimetzOID, types.TimestampOID, types.TimestamptzOID:
 	default:
 		return false
