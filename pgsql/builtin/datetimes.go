@@ -22,6 +22,14 @@ func interval(i types.Interval, err error) (types.Value, error) {
 	return i.Value(), nil
 }
 
+// computed is interval for the result of arithmetic, which at level 18 must not have the numbers of an infinite interval.
+func (e *Env) computed(i types.Interval, err error) (types.Value, error) {
+	if i.LooksInfinite() && e.edges18() {
+		err = pgerr.New(pgerr.DatetimeFieldOverflow, "interval out of range")
+	}
+	return interval(i, err)
+}
+
 func isInfiniteTime(t int64) bool { return t == timeInfinity || t == timeMinusInfinity }
 func isInfiniteDate(d int64) bool { return d == dateInfinity || d == dateMinusInfinity }
 
@@ -137,7 +145,7 @@ func (e *Env) multiplied(i types.Interval, factor float64) (types.Value, error) 
 	if math.IsInf(factor, 0) && e.level().Has(level.InfiniteResults) {
 		return interval(i.MulInfinite(factor))
 	}
-	return interval(i.Mul(factor))
+	return e.computed(i.Mul(factor))
 }
 
 func addToTimestamptz(e *Env, ts int64, i types.Value, negate bool) (types.Value, error) {
@@ -246,21 +254,21 @@ func registerTimes(r *registry) {
 }
 
 func registerIntervals(r *registry) {
-	r.scalar("interval_pl", func(_ *Env, a []types.Value) (types.Value, error) {
-		return interval(types.IntervalOf(a[0]).Add(types.IntervalOf(a[1])))
+	r.scalar("interval_pl", func(e *Env, a []types.Value) (types.Value, error) {
+		return e.computed(types.IntervalOf(a[0]).Add(types.IntervalOf(a[1])))
 	})
-	r.scalar("interval_mi", func(_ *Env, a []types.Value) (types.Value, error) {
-		return interval(types.IntervalOf(a[0]).Sub(types.IntervalOf(a[1])))
+	r.scalar("interval_mi", func(e *Env, a []types.Value) (types.Value, error) {
+		return e.computed(types.IntervalOf(a[0]).Sub(types.IntervalOf(a[1])))
 	})
-	r.scalar("interval_um", func(_ *Env, a []types.Value) (types.Value, error) { return interval(types.IntervalOf(a[0]).Neg()) })
+	r.scalar("interval_um", func(e *Env, a []types.Value) (types.Value, error) { return e.computed(types.IntervalOf(a[0]).Neg()) })
 	r.scalar("interval_mul", func(e *Env, a []types.Value) (types.Value, error) {
 		return e.multiplied(types.IntervalOf(a[0]), a[1].Float8())
 	})
 	r.scalar("mul_d_interval", func(e *Env, a []types.Value) (types.Value, error) {
 		return e.multiplied(types.IntervalOf(a[1]), a[0].Float8())
 	})
-	r.scalar("interval_div", func(_ *Env, a []types.Value) (types.Value, error) {
-		return interval(types.IntervalOf(a[0]).Div(a[1].Float8()))
+	r.scalar("interval_div", func(e *Env, a []types.Value) (types.Value, error) {
+		return e.computed(types.IntervalOf(a[0]).Div(a[1].Float8()))
 	})
 	r.scalar("interval_justify_days", func(_ *Env, a []types.Value) (types.Value, error) {
 		return interval(types.IntervalOf(a[0]).JustifyDays())
@@ -395,18 +403,28 @@ func registerExtract(r *registry) {
 		}
 		return types.Float8Value(n.Float64()), nil
 	})
-	r.scalar("timestamp_trunc", func(_ *Env, a []types.Value) (types.Value, error) {
+	r.scalar("timestamp_trunc", truncation(types.TimestampOID, func(_ *Env, a []types.Value) (types.Value, error) {
 		return integer(types.DateTrunc(givenName(a[0]), a[1].Int64()))
-	})
-	r.scalar("timestamptz_trunc", func(e *Env, a []types.Value) (types.Value, error) {
+	}))
+	r.scalar("timestamptz_trunc", truncation(types.TimestamptzOID, func(e *Env, a []types.Value) (types.Value, error) {
 		return integer(types.DateTruncTZ(givenName(a[0]), a[1].Int64(), e.Types.TimeZone))
-	})
-	r.scalar("timestamptz_trunc_zone", func(_ *Env, a []types.Value) (types.Value, error) {
+	}))
+	r.scalar("timestamptz_trunc_zone", truncation(types.TimestamptzOID, func(_ *Env, a []types.Value) (types.Value, error) {
 		return integer(types.DateTruncZone(givenName(a[0]), a[1].Int64(), givenName(a[2])))
-	})
+	}))
 	r.scalar("interval_trunc", func(_ *Env, a []types.Value) (types.Value, error) {
 		return interval(types.DateTruncInterval(givenName(a[0]), types.IntervalOf(a[1])))
 	})
+}
+
+// truncation has date_trunc check its unit for an infinite value, too, as level 18 does.
+func truncation(oid types.OID, truncate Scalar) Scalar {
+	return func(e *Env, a []types.Value) (types.Value, error) {
+		if isInfiniteTime(a[1].Int64()) && e.edges18() {
+			return a[1], types.CheckTruncation(givenName(a[0]), oid)
+		}
+		return truncate(e, a)
+	}
 }
 
 func registerMake(r *registry) {
@@ -434,11 +452,11 @@ func registerMake(r *registry) {
 		}
 		return integer(types.TimestampInZone(givenName(a[6]), ts))
 	})
-	r.scalar("make_interval", func(_ *Env, a []types.Value) (types.Value, error) {
+	r.scalar("make_interval", func(e *Env, a []types.Value) (types.Value, error) {
 		if s := a[6].Float8(); math.IsNaN(s) || math.IsInf(s, 0) {
 			return types.Value{}, pgerr.New(pgerr.DatetimeFieldOverflow, "interval out of range")
 		}
-		return interval(types.MakeInterval(n(a[0]), n(a[1]), n(a[2]), n(a[3]), n(a[4]), n(a[5]), a[6].Float8()))
+		return interval(types.MakeInterval(n(a[0]), n(a[1]), n(a[2]), n(a[3]), n(a[4]), n(a[5]), a[6].Float8(), &e.Types))
 	})
 }
 

@@ -105,10 +105,10 @@ func (e *Env) SetTypes(t types.Env) {
 	e.Types = t
 	e.Types.Meter, e.ownTextConfig = e.meter, foundTextConfig{}
 	if e.names.RegIn == nil {
-		e.names = types.Env{RegIn: e.regIn, RegOut: e.regOut, Enum: e.enum, Fields: e.fields}
+		e.names = types.Env{RegIn: e.regIn, RegOut: e.regOut, Enum: e.enum, Fields: e.fields, Level: e.level}
 		e.names.OldInput = func() bool { return !e.Format.Has(raftlog.LaterDialect) }
 	}
-	e.Types.OldInput = e.names.OldInput
+	e.Types.OldInput, e.Types.Level = e.names.OldInput, e.names.Level
 	e.Types.RegIn, e.Types.RegOut, e.Types.Enum, e.Types.Fields = e.names.RegIn, e.names.RegOut, e.names.Enum, e.names.Fields
 }
 
@@ -272,3 +272,6 @@ func (e *Env) level() level.Level {
 	}
 	return e.Catalog.Level()
 }
+
+// edges18 tells whether odd values are treated as in PostgreSQL 18.
+func (e *Env) edges18() bool { return e.level().Has(level.EdgeCases) }

@@ -1,6 +1,7 @@
 package builtin
 
 import (
+	"bytes"
 	"strings"
 
 	"polyreme/pgsql/parse"
@@ -67,6 +68,11 @@ func (e *Env) namedType(name types.Value) (_ types.OID, typmod int32, err error)
 	if err != nil {
 		return 0, 0, pgerr.From(err).At(0)
 	}
+	if names := strings.Join(written.Names, "."); len(written.Names) > 3 {
+		return 0, 0, pgerr.New(pgerr.SyntaxError, "improper qualified name (too many dotted names): %s", names)
+	} else if len(written.Names) == 3 && (e.Catalog == nil || written.Names[0] != e.Catalog.Database()) {
+		return 0, 0, pgerr.New(pgerr.FeatureNotSupported, "cross-database references are not implemented: %s", names)
+	}
 	var mods []int64
 	for _, mod := range written.Typmods {
 		c, ok := mod.(*ast.Const)
@@ -100,6 +106,10 @@ func (e *Env) tryInput(text, typeName types.Value) (refusal *pgerr.Error, err er
 	case types.IsDomain(oid) || types.IsDomainArray(oid):
 		return nil, pgerr.Unsupported("testing input for the domain %s is not supported here", e.typeName(oid, -1)).
 			WithHint("Only pg_input_is_valid tests a domain, in a query that has the name of the domain as a constant.")
+	case oid == types.RegtypeOID: // as in PostgreSQL, a name that cannot be parsed is an error
+		if _, _, err := e.namedType(text); err != nil && pgerr.Code(err) != pgerr.InvalidSchemaName && len(bytes.Trim(text.Bytes, "-0123456789")) > 0 {
+			return nil, err
+		}
 	}
 	if e.Types.RegIn == nil {
 		e.SetTypes(e.Types)

@@ -247,7 +247,7 @@ func (e *Env) appendBuiltObject(b []byte, args []argument, binary bool) ([]byte,
 			if binary {
 				return nil, jsonError("argument %d: key must not be null", i+1)
 			}
-			return nil, jsonError("argument %d cannot be null", i+1).WithHint("Object keys should be text.")
+			return nil, e.nullKey(jsonError("argument %d cannot be null", i+1).WithHint("Object keys should be text."))
 		}
 		err := e.meter.Extend(len(b), len(args[i].v.Bytes)+len(args[i+1].v.Bytes))
 		if err != nil {
@@ -384,7 +384,9 @@ type jsonAgg struct {
 }
 
 func (s *jsonAgg) Step(e *Env, a []types.Value) error {
-	if a[0].IsNull() {
+	if a[0].IsNull() && !s.binary {
+		return e.nullKey(jsonError("field name must not be null"))
+	} else if a[0].IsNull() {
 		return jsonError("field name must not be null")
 	}
 	if err := e.meter.Extend(len(s.out), len(a[0].Bytes)+len(s.nested)+2); err != nil {
@@ -413,4 +415,12 @@ func (s *jsonAgg) Result(e *Env) (types.Value, error) {
 		return e.canonical(whole)
 	}
 	return types.TextBytes(whole), nil
+}
+
+// nullKey is the error for a key of json that is NULL, given what it is at level 15.
+func (e *Env) nullKey(at15 error) error {
+	if e.edges18() {
+		return pgerr.New(pgerr.NullValueNotAllowed, "null value not allowed for object key")
+	}
+	return at15
 }

@@ -595,6 +595,11 @@ func (r *pathRun) double(x *types.PathItem, v []byte, kind byte, to *found) (boo
 	}
 	f, err := types.ParseText(types.Float8OID, -1, text, &r.env.Types)
 	if err != nil || math.IsInf(f.Float8(), 0) || math.IsNaN(f.Float8()) {
+		if r.env.edges18() && err != nil {
+			return false, invalidItem(x, text, types.Float8OID)
+		} else if r.env.edges18() {
+			what = "NaN or Infinity is not allowed for jsonpath item method .double()"
+		}
 		return false, pathFails("22036", "%s", what)
 	}
 	if kind == 's' {

@@ -18,11 +18,14 @@ func registerMoney(r *registry) {
 	for _, t := range []string{"int2", "int4", "int8"} {
 		r.integer2("cash_mul_"+t, times)
 		r.integer2(t+"_mul_cash", times)
-		r.integer2("cash_div_"+t, func(x, y int64) (int64, error) {
+		r.scalar("cash_div_"+t, func(e *Env, a []types.Value) (types.Value, error) {
+			x, y := a[0].Int64(), a[1].Int64()
 			if y == 0 {
-				return 0, divisionByZero()
+				return types.Value{}, divisionByZero()
+			} else if x == math.MinInt64 && y == -1 && e.edges18() {
+				return types.Value{}, moneyType.outOfRange()
 			}
-			return x / y, nil
+			return types.IntValue(x / y), nil
 		})
 	}
 	for _, t := range []string{"flt4", "flt8"} {

@@ -223,7 +223,7 @@ func registerLookups(r *registry) {
 			}
 			oid, ok, err := e.lookup(kind, name)
 			switch code := pgerr.Code(err); {
-			case err != nil && code != pgerr.InvalidSchemaName && code != pgerr.AmbiguousFunction:
+			case err != nil && code != pgerr.InvalidSchemaName && code != pgerr.AmbiguousFunction && (code != pgerr.InvalidName || !e.edges18()):
 				return types.Value{}, err
 			case err != nil || !ok:
 				return types.Value{}, nil

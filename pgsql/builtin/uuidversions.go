@@ -65,6 +65,9 @@ func ascendingUUID(e *Env, a []types.Value) (types.Value, error) {
 	*last = max(*last+1, uuidTimeOf(now+unixMicros))
 	at := *last
 	if len(a) > 0 {
+		if types.IntervalOf(a[0]).Infinite {
+			return types.Value{}, pgerr.New(pgerr.DatetimeFieldOverflow, "interval out of range for UUID version 7")
+		}
 		shifted, err := types.TimestamptzAdd(now, types.IntervalOf(a[0]), e.Types.TimeZone)
 		if err != nil {
 			return types.Value{}, err

@@ -463,5 +463,5 @@ func (f *Functions) Serve(env *types.Env) {
 		name, _ := f.Name(kind, uint32(oid), f.Path())
 		return name
 	}
-	env.Enum, env.Fields = f.Enum, f.Fields
+	env.Enum, env.Fields, env.Level = f.Enum, f.Fields, f.Level
 }

@@ -2,6 +2,7 @@ package types
 
 import (
 	"bytes"
+	"math"
 	"strconv"
 
 	"polyreme/pgwire/pgerr"
@@ -19,11 +20,12 @@ type arrayParser struct {
 	out     []byte
 	scratch []byte
 
-	level  int                 // braces open
-	depth  int                 // dimensions, once the first element was met
-	counts [arrayDimsMax]int32 // items so far in the open brace of each level
-	lens   [arrayDimsMax]int32 // items in the first closed brace of each level; 0 none yet
-	items  int
+	level   int                 // braces open
+	depth   int                 // dimensions, once the first element was met
+	counts  [arrayDimsMax]int32 // items so far in the open brace of each level
+	lens    [arrayDimsMax]int32 // items in the first closed brace of each level; 0 none yet
+	items   int
+	wrapped bool // a bound did not fit an integer
 }
 
 func malformedArray(text []byte, detail string, args ...any) error {
@@ -121,7 +123,12 @@ func (p *arrayParser) dimension() (ArrayDim, error) {
 		return ArrayDim{}, p.malformed("Missing \"%s\" after array dimensions.", "]")
 	}
 	p.pos++
-	if upper < lower {
+	switch {
+	case p.wrapped && p.env.edges18():
+		return ArrayDim{}, pgerr.New(pgerr.ProgramLimitExceeded, "array bound is out of integer range")
+	case upper == math.MaxInt32 && p.env.edges18():
+		return ArrayDim{}, pgerr.New(pgerr.ProgramLimitExceeded, "array upper bound is too large: %d", upper)
+	case upper < lower:
 		return ArrayDim{}, pgerr.New(pgerr.ArraySubscriptError, "upper bound cannot be less than lower bound")
 	}
 	if upper-lower >= ArrayItemsMax {
@@ -153,7 +160,7 @@ func (p *arrayParser) number() (int64, bool) {
 		return 0, false
 	}
 	n, err := strconv.ParseInt(string(p.text[from:p.pos]), 10, 64)
-	if err != nil {
+	if p.wrapped = p.wrapped || n != int64(int32(n)); err != nil {
 		return -1, true
 	}
 	return int64(int32(n)), true

@@ -95,7 +95,7 @@ func Cast(from, to OID, typmod int32, v Value, explicit bool, env *Env) (Value, 
 			return Value{}, err
 		}
 	}
-	if typmod < 0 {
+	if typmod < 0 || v.IsNull() {
 		return v, nil
 	}
 	return ApplyTypmod(to, typmod, v, explicit)
@@ -150,6 +150,9 @@ func convert(from, to OID, typmod int32, v Value, env *Env) (Value, error) {
 		}
 	case JSONBOID:
 		if r, done, err := convertJSONB(to, v); done {
+			if err != nil && JSONKind(v.Bytes) == 'z' && env.edges18() {
+				return Value{}, nil
+			}
 			return r, err
 		}
 	}
@@ -189,6 +192,10 @@ func convertOther(from, to OID, typmod int32, v Value, env *Env) (Value, error) 
 		case to == Int4OID:
 			return IntValue(int64(int32(v.Int64()))), nil
 		}
+	}
+	if to == RegclassOID && IsText(from) && env != nil { // unlike the input function, this cast reports a missing schema at any level
+		at15 := *env
+		at15.Level, env = nil, &at15
 	}
 	elemFrom, elemTo := ElemOf(from), ElemOf(to)
 	if elemFrom != 0 && elemTo != 0 {
@@ -360,7 +367,9 @@ func convertDatetime(from, to OID, v Value, env *Env) (r Value, done bool, err e
 		n, err = DateToTimestamp(n)
 	case from == DateOID && to == TimestamptzOID:
 		if n, err = DateToTimestamp(n); err == nil {
-			n, err = TimestampToTimestamptz(n, loc)
+			if n, err = TimestampToTimestamptz(n, loc); err != nil {
+				err = pgerr.New(pgerr.DatetimeFieldOverflow, "date out of range for timestamp")
+			}
 		}
 	case from == TimestampOID && to == DateOID:
 		n = TimestampToDate(n)

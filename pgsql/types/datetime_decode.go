@@ -232,6 +232,9 @@ func (d *dtDecoder) labelled(text string) (dtMask, dtError) {
 
 // labelledPart handles the number after y, m, d, h, mm or s.
 func (d *dtDecoder) labelledPart(label int, text string) (dtMask, dtError) {
+	if d.env.edges18() {
+		return 0, dtBadFormat
+	}
 	value, rest, ok := leadingInt(text)
 	if !ok {
 		return 0, dtFieldOverflow
@@ -311,7 +314,7 @@ func (d *dtDecoder) timeOnlyNumber(i int, text string, point int) (dtMask, dtErr
 // word handles a field of letters: a zone, a month, a special value, a label.
 func (d *dtDecoder) word(i int) (dtMask, dtError) {
 	text := d.fields[i].text
-	if zone, dst, ok := abbrevZone(text); ok {
+	if zone, dst, ok := d.env.abbrevZone(text); ok {
 		d.zone, d.hasZone = zone, true
 		if dst {
 			return maskZone | maskDST, dtOK
@@ -637,6 +640,9 @@ func (d *dtDecoder) nextDatePart(have dtMask, textMonth bool, length int) dtMask
 
 // concatenated is DecodeNumberField: yyyymmdd, hhmmss or hhmm run together.
 func (d *dtDecoder) concatenated(text string, mask dtMask) (dtMask, dtError) {
+	if strings.Trim(text, "0123456789.") != "" && d.env.edges18() {
+		return 0, dtBadFormat
+	}
 	if point := strings.IndexByte(text, '.'); point >= 0 {
 		frac, err := strconv.ParseFloat("0"+text[point:], 64)
 		if err != nil {

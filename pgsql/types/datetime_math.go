@@ -304,7 +304,7 @@ func MakeDate(year, month, day int) (int64, error) {
 		d.bc = true
 		d.c.year = -year
 	}
-	if d.validate() != dtOK {
+	if d.validate() != dtOK || year == math.MinInt32 {
 		return 0, pgerr.New(pgerr.DatetimeFieldOverflow, "date field value out of range: %d-%02d-%02d", year, month, day)
 	}
 	days := int64(julianDay(d.c.year, d.c.month, d.c.day) - epochJulian)
@@ -350,17 +350,25 @@ func MakeTimestamp(year, month, day, hour, minute int, second float64) (int64, e
 }
 
 // MakeInterval is make_interval.
-func MakeInterval(years, months, weeks, days, hours, minutes int, seconds float64) (Interval, error) {
+func MakeInterval(years, months, weeks, days, hours, minutes int, seconds float64, env *Env) (Interval, error) {
 	if math.IsNaN(seconds) || math.IsInf(seconds, 0) {
 		return Interval{}, intervalOutOfRange()
 	}
 	m := int64(years)*monthsPerYear + int64(months)
 	d := int64(weeks)*7 + int64(days)
 	us := float64(seconds * usPerSecond)
-	if m != int64(int32(m)) || d != int64(int32(d)) || math.Abs(us) >= 1<<62 {
+	switch {
+	case math.IsInf(us, 0) && env.edges18():
+		return Interval{}, pgerr.New(pgerr.NumericValueOutOfRange, "value out of range: overflow")
+	case m != int64(int32(m)) || d != int64(int32(d)) || math.Abs(us) >= 1<<63, math.Abs(us) >= 1<<62 && env.oldInput():
 		return Interval{}, intervalOutOfRange()
 	}
-	return Interval{int32(m), int32(d), int64(hours)*usPerHour + int64(minutes)*usPerMinute + int64(math.RoundToEven(us)), false}, nil
+	i, rest := Interval{int32(m), int32(d), int64(hours)*usPerHour + int64(minutes)*usPerMinute, false}, int64(math.RoundToEven(us))
+	if _, err := i.Add(Interval{Micros: rest}); err != nil && (math.Abs(us) >= 1<<62 || env.edges18()) {
+		return Interval{}, err
+	}
+	i.Micros += rest
+	return i, nil
 }
 
 // DateBin is date_bin: ts cut to strides from origin.

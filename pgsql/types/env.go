@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -81,6 +82,8 @@ type Env struct {
 
 	// OldInput tells whether input has to refuse the forms that PostgreSQL 16 and later have added. Where it is nil, they are accepted.
 	OldInput func() bool
+	// Level returns that of the database. Where it is nil, the level is 15. It may have to read the catalog, so only odd values ask.
+	Level func() level.Level
 }
 
 // DefaultEnv returns PostgreSQL's default settings: UTC, ISO, MDY.
@@ -105,8 +108,13 @@ func (env *Env) location() *time.Location {
 
 func (env *Env) oldInput() bool { return env != nil && env.OldInput != nil && env.OldInput() }
 
+// edges18 tells whether odd values are treated as in PostgreSQL 18.
+func (env *Env) edges18() bool {
+	return env != nil && env.Level != nil && env.Level().Has(level.EdgeCases)
+}
+
 // IsBadInput tells whether an error says that a text is no value of a type, and not that it could not be read.
 func IsBadInput(err error) bool {
 	code := pgerr.Code(err)
-	return strings.HasPrefix(code, "22") || strings.HasPrefix(code, "23") || strings.HasPrefix(code, "42")
+	return strings.HasPrefix(code, "22") || strings.HasPrefix(code, "23") || strings.HasPrefix(code, "42") || code == pgerr.InvalidSchemaName
 }

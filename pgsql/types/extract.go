@@ -90,7 +90,9 @@ func Extract(name string, oid OID, v Value, env *Env) (n Numeric, null bool, err
 	case TimetzOID:
 		n, ok = extractTimetz(field, TimetzOf(v))
 	case IntervalOID:
-		if i := IntervalOf(v); i.Infinite {
+		if i := IntervalOf(v); field == extractField(unitWeek) && env.edges18() {
+			n, null = NumericInt(int64(i.Days/7)), i.Infinite
+		} else if i.Infinite {
 			n, null, ok = extractInfiniteInterval(field, i)
 		} else {
 			n, ok = extractInterval(field, i)
@@ -480,4 +482,12 @@ func ToTimestamp(seconds float64) (int64, error) {
 		return 0, pgerr.New(pgerr.DatetimeFieldOverflow, "timestamp out of range: \"%g\"", seconds)
 	}
 	return int64(us), nil
+}
+
+// CheckTruncation refuses a unit to which no value of a type of timestamps can be cut. DateTrunc does not look at it for an infinite value.
+func CheckTruncation(name string, oid OID) error {
+	if field := truncFieldNamed(name); field == 0 || field >= fieldEpoch {
+		return unitError(name, field, FormatType(oid, -1))
+	}
+	return nil
 }

@@ -2,6 +2,7 @@ package types
 
 import (
 	"math"
+	"regexp"
 	"strconv"
 	"strings"
 )
@@ -68,10 +69,14 @@ type intervalSum struct {
 	years, months, days int64
 	micros              int64
 	overflow            bool
+	old                 bool // it reads no more than the last release did: no exponents, and not the least number of microseconds
 }
 
 func (s *intervalSum) addTo(field *int64, value, scale int64) {
 	p, ok := mulSmall(value, scale)
+	if scale == 1 && !s.old {
+		p, ok = value, true
+	}
 	sum := *field + p
 	if !ok || (sum > *field) != (p > 0) {
 		s.overflow = true
@@ -185,9 +190,9 @@ func intervalIn(typmod int32, text []byte, env *Env) (Value, error) {
 // ParseInterval is interval_in.
 func ParseInterval(text []byte, typmod int32, env *Env) (Interval, error) {
 	fields, _ := splitIntervalTypmod(typmod)
-	sum, e := decodeInterval(text, fields, orDefault(env).IntervalStyle)
+	sum, e := decodeInterval(text, fields, env)
 	if e == dtBadFormat {
-		sum, e = decodeISOInterval(string(text))
+		sum, e = decodeISOInterval(string(text), env.oldInput())
 	}
 	if e != dtOK {
 		if i, infinite := parseInfiniteInterval(text); infinite && !env.oldInput() {
@@ -207,12 +212,20 @@ func ParseInterval(text []byte, typmod int32, env *Env) (Interval, error) {
 	if !ok {
 		return Interval{}, intervalOutOfRange()
 	}
-	return i.ApplyTypmod(typmod), nil
+	if i.LooksInfinite() && env.edges18() {
+		i.Infinite = true
+	}
+	rounded := i.ApplyTypmod(typmod)
+	if wrapped := rounded.Micros != 0 && (rounded.Micros < 0) != (i.Micros < 0); wrapped && env.edges18() {
+		return Interval{}, intervalOutOfRange()
+	}
+	return rounded, nil
 }
 
 // decodeInterval is DecodeInterval. It reads the fields backwards, to meet a
 // unit before its number.
-func decodeInterval(text []byte, allowed int32, style IntervalStyle) (sum intervalSum, e dtError) {
+func decodeInterval(text []byte, allowed int32, env *Env) (sum intervalSum, e dtError) {
+	sum.old = env.oldInput()
 	var buf [dtFieldsMax]dtField
 	fields, ok := splitDateTime(text, buf[:0])
 	if !ok {
@@ -222,7 +235,7 @@ func decodeInterval(text []byte, allowed int32, style IntervalStyle) (sum interv
 	unit := unitNone
 	ago := false
 	// SQL's '-1 1:00:00' is minus one day and minus one hour.
-	allNegative := style == IntervalSQLStandard && len(fields) > 0 && fields[0].text[0] == '-' && !laterSigns(fields)
+	allNegative := orDefault(env).IntervalStyle == IntervalSQLStandard && len(fields) > 0 && fields[0].text[0] == '-' && !laterSigns(fields)
 	sign := int64(1)
 	if allNegative {
 		sign = -1
@@ -237,6 +250,9 @@ func decodeInterval(text []byte, allowed int32, style IntervalStyle) (sum interv
 			}
 			unit = unitDay
 		case dtString, dtSpecial:
+			if misplacedWord(fields, i) && env.edges18() {
+				return sum, dtBadFormat
+			}
 			if f == "ago" {
 				ago = true
 				unit = unitNone
@@ -276,6 +292,14 @@ func decodeInterval(text []byte, allowed int32, style IntervalStyle) (sum interv
 		return sum, dtFieldOverflow
 	}
 	return sum, dtOK
+}
+
+// misplacedWord tells whether a field is "ago" before the end, or a unit that follows no number.
+func misplacedWord(fields []dtField, i int) bool {
+	if fields[i].text == "ago" {
+		return i < len(fields)-1
+	}
+	return i == 0 || fields[i-1].kind == dtString || fields[i-1].kind == dtSpecial
 }
 
 func laterSigns(fields []dtField) bool {
@@ -401,8 +425,8 @@ func defaultIntervalUnit(allowed int32) intervalUnit {
 
 // decodeISOInterval is DecodeISO8601Interval: PnYnMnWnDTnHnMnS, or the
 // alternative form PYYYY-MM-DDTHH:MM:SS.
-func decodeISOInterval(s string) (sum intervalSum, e dtError) {
-	if len(s) < 2 || s[0] != 'P' {
+func decodeISOInterval(s string, old bool) (sum intervalSum, e dtError) {
+	if sum.old = old; len(s) < 2 || s[0] != 'P' {
 		return sum, dtBadFormat
 	}
 	s = s[1:]
@@ -413,7 +437,7 @@ func decodeISOInterval(s string) (sum intervalSum, e dtError) {
 			s = s[1:]
 			continue
 		}
-		value, fraction, rest, ok := isoNumber(s)
+		value, fraction, rest, ok := sum.isoNumber(s)
 		if !ok {
 			return sum, dtBadFormat
 		}
@@ -461,21 +485,26 @@ func decodeISOInterval(s string) (sum intervalSum, e dtError) {
 }
 
 // isoNumber reads a number with an optional fraction.
-func isoNumber(s string) (value int64, fraction float64, rest string, ok bool) {
+func (s *intervalSum) isoNumber(text string) (value int64, fraction float64, rest string, ok bool) {
 	n := 0
-	if n < len(s) && (s[n] == '-' || s[n] == '+') {
+	if n < len(text) && (text[n] == '-' || text[n] == '+') {
 		n++
 	}
-	for n < len(s) && (isDigit(s[n]) || s[n] == '.') {
+	for n < len(text) && (isDigit(text[n]) || text[n] == '.') {
 		n++
 	}
-	f, err := strconv.ParseFloat(s[:n], 64)
+	if !s.old {
+		n += len(isoExponent.FindString(text[n:]))
+	}
+	f, err := strconv.ParseFloat(text[:n], 64)
 	if err != nil || math.Abs(f) > 1e15 {
-		return 0, 0, s, false
+		return 0, 0, text, false
 	}
 	whole := math.Trunc(f)
-	return int64(whole), f - whole, s[n:], true
+	return int64(whole), f - whole, text[n:], true
 }
+
+var isoExponent = regexp.MustCompile(`^[eE][-+]?\d+`)
 
 // decodeISOAlternative reads YYYY-MM-DD, YYYYMMDD, HH:MM:SS or HHMMSS, and a
 // time after a date.
@@ -487,6 +516,10 @@ func decodeISOAlternative(sum intervalSum, s string, datePart bool) (intervalSum
 		units, sep = [...]intervalUnit{unitHour, unitMinute, unitSecond}, ":"
 	}
 	pieces := strings.Split(part, sep)
+	if len(pieces) > 1 && pieces[0] == "" && datePart && !sum.old { // the years have a sign
+		pieces = pieces[1:]
+		pieces[0] = sep + pieces[0]
+	}
 	if len(pieces) == 1 && len(part) == 8 && datePart {
 		pieces = []string{part[:4], part[4:6], part[6:]}
 	} else if len(pieces) == 1 && len(part) == 6 && !datePart {
@@ -496,7 +529,7 @@ func decodeISOAlternative(sum intervalSum, s string, datePart bool) (intervalSum
 		return sum, dtBadFormat
 	}
 	for k, piece := range pieces {
-		value, fraction, left, ok := isoNumber(piece)
+		value, fraction, left, ok := sum.isoNumber(piece)
 		if !ok || left != "" {
 			return sum, dtBadFormat
 		}
@@ -513,7 +546,7 @@ func decodeISOAlternative(sum intervalSum, s string, datePart bool) (intervalSum
 
 // decodeISOTime reads the time after the date of the alternative form.
 func decodeISOTime(sum intervalSum, s string) (intervalSum, dtError) {
-	more, e := decodeISOInterval("PT" + s)
+	more, e := decodeISOInterval("PT"+s, sum.old)
 	if e != dtOK {
 		return sum, e
 	}

@@ -134,8 +134,8 @@ func (l *pathLexer) skip() error {
 }
 
 func (l *pathLexer) number() error {
-	if l.laterNumber() {
-		return nil
+	if taken, err := l.laterNumber(); taken {
+		return err
 	}
 	s, n := l.text[l.pos:], 0
 	digits := func() int {
@@ -278,11 +278,18 @@ func hexadecimal(s []byte, digits int) (r rune, n int) {
 	return r, n
 }
 
+func (l *pathLexer) failUnicode() error {
+	if l.env.edges18() {
+		return l.fail("invalid Unicode escape sequence")
+	}
+	return l.fail("invalid unicode sequence")
+}
+
 // unicode reads \uXXXX or \u{X…}, and the other half of a surrogate pair.
 func (l *pathLexer) unicode() error {
 	r, ok := l.unicodeValue()
 	if !ok {
-		return l.fail("invalid unicode sequence")
+		return l.failUnicode()
 	}
 	const low, high = 0xdc00, 0xd800
 	if r >= low && r < low+0x400 {
@@ -297,7 +304,7 @@ func (l *pathLexer) unicode() error {
 	second, ok := l.unicodeValue()
 	switch {
 	case !ok:
-		return l.fail("invalid unicode sequence")
+		return l.failUnicode()
 	case second >= high && second < low:
 		return pathSurrogate("Unicode high surrogate must not follow a high surrogate.")
 	case second < low || second >= low+0x400:
@@ -348,16 +355,20 @@ var laterPathNumber = sync.OnceValue(func() *regexp.Regexp {
 })
 
 // laterNumber takes a number that has one of those forms. After a dot it stays a key, which it is in PostgreSQL 15.
-func (l *pathLexer) laterNumber() bool {
+func (l *pathLexer) laterNumber() (taken bool, err error) {
 	s := l.text[l.pos:]
 	at := slices.IndexFunc(s, func(c byte) bool { return !isDigit(c) && strings.IndexByte(".eE", c) < 0 })
 	if at < 0 || s[at] != '_' && Radix(s[at]) == 0 || l.tok == "." || l.env.oldInput() {
-		return false
+		return false, nil
 	}
 	n := len(laterPathNumber().Find(s))
 	plain := PlainDigits(s[:n])
-	if n <= at || plain == nil || n < len(s) && isPathLetter(s[n]) {
-		return false
+	junk := n < len(s) && isPathLetter(s[n])
+	if junk && n > at && s[at] == '_' && s[n] < utf8.RuneSelf && l.env.edges18() {
+		l.take(pathNumber, n+1)
+		return true, l.fail("trailing junk after numeric literal")
+	} else if n <= at || plain == nil || junk {
+		return false, nil
 	}
 	tok := pathInteger
 	if bytes.ContainsAny(plain, ".eE") {
@@ -365,5 +376,5 @@ func (l *pathLexer) laterNumber() bool {
 	}
 	l.take(tok, n)
 	l.value = plain
-	return true
+	return true, nil
 }

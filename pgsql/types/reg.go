@@ -24,7 +24,7 @@ func init() {
 // regIn reads an object identifier alias: a number, '-' for 0, or a name that
 // Env.RegIn looks up in the catalog.
 func regIn(oid OID, text []byte, env *Env) (Value, error) {
-	if len(text) == 1 && text[0] == '-' {
+	if len(text) == 1 && text[0] == '-' && (oid != RegoperOID && oid != RegoperatorOID || !env.edges18()) {
 		return IntValue(0), nil
 	}
 	name, err := ShortNames(text, orDefault(env).Meter)
@@ -38,7 +38,12 @@ func regIn(oid OID, text []byte, env *Env) (Value, error) {
 		return Value{}, pgerr.Unsupported("names of type %s are not supported here", FormatType(oid, -1))
 	}
 	n, err := env.RegIn(oid, name)
-	if err != nil {
+	if pgerr.Code(err) == pgerr.InvalidSchemaName && oid != RegtypeOID && oid != RegnamespaceOID && env.edges18() {
+		if oid == RegclassOID || oid == RegcollationOID {
+			name = strings.ReplaceAll(name, `"`, "")
+		}
+		return Value{}, UndefinedName(oid, name)
+	} else if err != nil {
 		return Value{}, err
 	}
 	return IntValue(n), nil

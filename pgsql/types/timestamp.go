@@ -61,7 +61,7 @@ func timestamptzIn(typmod int32, text []byte, env *Env) (Value, error) {
 		return IntValue(reservedTimestamp(d.reserved)), nil
 	}
 	ts, ok := d.c.timestamp()
-	if ok {
+	if dayBefore := ts < timestampMin && ts >= timestampMin-usPerDay; ok || dayBefore && !env.oldInput() { // the zone may bring it into the range
 		ts = d.zone.toUTC(ts)
 		ok = validTimestamp(ts)
 	}

@@ -23,8 +23,9 @@ var zoneinfoZip []byte
 
 // zone is one entry of the database, read when it is first asked for.
 type zone struct {
-	name string
-	load func() (*time.Location, error)
+	name    string
+	load    func() (*time.Location, error)
+	abbrevs func() map[string]*changingAbbrev
 }
 
 // zoneIndex maps lower-case names to zones.
@@ -38,8 +39,10 @@ var zoneIndex = sync.OnceValue(func() map[string]*zone {
 		if strings.HasSuffix(f.Name, "/") {
 			continue
 		}
-		index[strings.ToLower(f.Name)] = &zone{name: f.Name, load: sync.OnceValues(func() (*time.Location, error) {
-			return readZone(f)
+		load := sync.OnceValues(func() (*time.Location, error) { return readZone(f) })
+		index[strings.ToLower(f.Name)] = &zone{f.Name, load, sync.OnceValue(func() map[string]*changingAbbrev {
+			loc, _ := load() // a session is in the zone, so it can be read
+			return readAbbrevs(loc)
 		})}
 	}
 	return index

@@ -1,7 +1,10 @@
 package types
 
 import (
+	"cmp"
+	"slices"
 	"sort"
+	"strings"
 	"sync"
 	"time"
 )
@@ -42,24 +45,49 @@ func readChangingAbbrev(abbrev, name string) *changingAbbrev {
 	if err != nil {
 		panic("types: embedded time zones: " + err.Error())
 	}
-	a := &changingAbbrev{loc: loc}
+	return cmp.Or(readAbbrevs(loc)[abbrev], &changingAbbrev{loc: loc})
+}
+
+// readAbbrevs returns all abbreviations that the clocks of a zone have shown.
+func readAbbrevs(loc *time.Location) map[string]*changingAbbrev {
+	all := map[string]*changingAbbrev{}
 	// Rules that go on for ever repeat their offsets: the years up to here show them all.
 	end := time.Date(2037, 12, 31, 0, 0, 0, 0, time.UTC)
 	for t := time.Date(1800, 1, 1, 0, 0, 0, 0, time.UTC); t.Before(end); {
 		shown, offset := t.In(loc).Zone()
-		if shown == abbrev {
-			a.uses = append(a.uses, abbrevUse{t.Unix(), offset})
-		}
+		a := cmp.Or(all[shown], &changingAbbrev{loc: loc})
+		all[shown], a.uses = a, append(a.uses, abbrevUse{t.Unix(), offset})
 		_, next := t.In(loc).ZoneBounds()
 		switch {
 		case next.IsZero():
-			return a
+			return all
 		case !next.After(t): // package time ends a leap year on its 365th day
 			next = t.AddDate(0, 0, 1)
 		}
 		t = next
 	}
-	return a
+	return all
+}
+
+// abbrevZone is the function of that name, except that at level 18 the abbreviations of the session's zone come first.
+func (env *Env) abbrevZone(name string) (z zoneSpec, dst, ok bool) {
+	z, dst, ok = abbrevZone(name)
+	if loc := env.location(); loc != time.UTC {
+		if known := zoneIndex()[strings.ToLower(loc.String())]; known != nil {
+			if own := known.abbrevs()[strings.ToUpper(name)]; own != nil && env.edges18() {
+				return own.spec(), dst, true
+			}
+		}
+	}
+	return z, dst, ok
+}
+
+// spec is a fixed offset where the abbreviation has always had one.
+func (a *changingAbbrev) spec() zoneSpec {
+	if slices.ContainsFunc(a.uses, func(u abbrevUse) bool { return u.offset != a.uses[0].offset }) {
+		return zoneSpec{abbrev: a}
+	}
+	return zoneSpec{offset: a.uses[0].offset}
 }
 
 // zoneOfAbbrev are the abbreviations of PostgreSQL's default set that name a

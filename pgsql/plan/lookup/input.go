@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
@@ -25,11 +26,12 @@ func (l *Names) InputEnv(oid types.OID) *types.Env {
 	return l.literalEnv()
 }
 
-// literalEnv is Options.Literals with the forms of input that the format of the log allows.
+// literalEnv is Options.Literals with the forms of input that the format of the log and the level allow.
 func (l *Names) literalEnv() *types.Env {
 	if l.plainEnv == nil {
 		env, format := *l.Options.Literals, l.Options.Format
 		env.OldInput = func() bool { return format.Writable() && !format.Has(raftlog.LaterDialect) }
+		env.Level = func() level.Level { return l.Catalog.Level }
 		l.plainEnv = &env
 	}
 	return l.plainEnv
