@@ -117,6 +117,9 @@ func registerFormatting(r *registry) {
 				return types.Value{}, err
 			}
 			text, err := format(f, a[0])
+			if err != nil && f.Roman() && e.edges18() { // it shows any number without a numeral as it does 0
+				text, err = f.Numeric(types.NumericInt(0))
+			}
 			if err != nil {
 				return types.Value{}, err
 			}
@@ -142,7 +145,7 @@ func registerFormatting(r *registry) {
 		if len(a[1].Bytes) == 0 {
 			return types.Value{}, nil
 		}
-		n, err := types.ToNumber(string(a[0].Bytes), string(a[1].Bytes))
+		n, err := types.ToNumber(string(a[0].Bytes), string(a[1].Bytes), &e.Types)
 		if err != nil {
 			return types.Value{}, err
 		}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
-	"strings"
 	"sync"
 
 	"polyreme/pgsql/types"
@@ -46,10 +45,17 @@ func asJSON(item []byte) []byte {
 }
 
 // isoFormats are those that .datetime() tries without a template.
-var isoFormats = sync.OnceValue(func() (all []*types.StandardFormat) {
+var isoFormats = sync.OnceValue(func() []*types.StandardFormat {
+	return isoFormatsWith(".USTZH:TZM", ".USTZH", "TZH:TZM", "TZH", ".US", "")
+})
+
+// namedZoneFormats are the further ones of PostgreSQL 17, with Z or another abbreviation.
+var namedZoneFormats = sync.OnceValue(func() []*types.StandardFormat { return slices.Concat(isoFormats(), isoFormatsWith(".USTZ", "TZ")) })
+
+func isoFormatsWith(endings ...string) (all []*types.StandardFormat) {
 	patterns := []string{"yyyy-mm-dd"}
 	for _, date := range []string{"", "yyyy-mm-dd ", `yyyy-mm-dd"T"`} {
-		for _, rest := range []string{".USTZH:TZM", ".USTZH", "TZH:TZM", "TZH", ".US", ""} {
+		for _, rest := range endings {
 			patterns = append(patterns, date+"HH24:MI:SS"+rest)
 		}
 	}
@@ -58,7 +64,7 @@ var isoFormats = sync.OnceValue(func() (all []*types.StandardFormat) {
 		all = append(all, f)
 	}
 	return all
-})
+}
 
 const invalidDatetimeArgument = "22031"
 
@@ -71,9 +77,8 @@ func (r *pathRun) datetime(x *types.PathItem, v []byte, kind byte, to *found) (b
 		return false, pathFails(invalidDatetimeArgument, "jsonpath item method .%s() can only be applied to a string", x.Op)
 	}
 	text, formats := string(types.JSONUnquote(nil, v)), isoFormats()
-	written := text
-	if local, utc := strings.CutSuffix(text, "Z"); utc && x.Op != types.PathDatetime {
-		text = local + "+00"
+	if named := text != "" && text[len(text)-1] >= 'A'; named && (x.Op != types.PathDatetime || r.env.edges18()) {
+		formats = namedZoneFormats()
 	}
 	if x.Text != nil {
 		f, err := types.ParseStandardFormat(string(x.Text))
@@ -86,8 +91,8 @@ func (r *pathRun) datetime(x *types.PathItem, v []byte, kind byte, to *found) (b
 		if err := r.env.meter.Charge(pathWork * (len(text) + len(x.Text))); err != nil {
 			return false, err
 		}
-		if m, err := f.Read(text); err == nil {
-			if m, err = r.convertMoment(x, m, written); err != nil {
+		if m, err := f.Read(text, &r.env.Types); err == nil {
+			if m, err = r.convertMoment(x, m, text); err != nil {
 				return false, err
 			}
 			return r.next(x, momentItem(m), to)
@@ -95,7 +100,7 @@ func (r *pathRun) datetime(x *types.PathItem, v []byte, kind byte, to *found) (b
 			return false, softened(err)
 		}
 	}
-	return false, unrecognizedMoment(x.Op, written)
+	return false, unrecognizedMoment(x.Op, text)
 }
 
 func unrecognizedMoment(method types.PathOp, text string) error {

@@ -259,6 +259,9 @@ func ParseNumberFormat(pattern string) (*NumberFormat, error) {
 	return &NumberFormat{*f}, nil
 }
 
+// Roman tells whether the template has RN.
+func (t *NumberFormat) Roman() bool { return t.parsed.roman }
+
 // Numeric is to_char for numeric and the integers.
 func (t *NumberFormat) Numeric(n Numeric) (text string, err error) {
 	f := t.parsed

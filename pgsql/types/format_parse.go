@@ -13,6 +13,7 @@ import (
 // dateReader is DCH_from_char: it reads text by a pattern of to_date and
 // to_timestamp.
 type dateReader struct {
+	env   *Env
 	all   string
 	text  string // what is left
 	fixed bool   // FX
@@ -41,6 +42,7 @@ type calendarFields struct {
 type zoneFields struct {
 	hasZone                        bool
 	zoneSign, zoneHour, zoneMinute int
+	abbrev                         *zoneSpec // that TZ has read, or nil
 }
 
 func readError(format string, args ...any) *pgerr.Error {
@@ -270,7 +272,10 @@ func (r *dateReader) fieldValue(nodes []dateNode, i int) (err error) {
 	case dateSSSS:
 		_, err = r.number(nodes, i, 5, &r.secondOfDay)
 	case dateTZ, dateOF:
-		return pgerr.New(pgerr.FeatureNotSupported, "formatting field \"%s\" is only supported in to_char", n.literal)
+		if r.env.oldInput() {
+			return pgerr.New(pgerr.FeatureNotSupported, "formatting field \"%s\" is only supported in to_char", n.literal)
+		}
+		err = r.wholeZone(nodes, i)
 	case dateTZH, dateTZM:
 		err = r.zone(nodes, i)
 	case dateMONTH:
@@ -296,6 +301,25 @@ func (r *dateReader) fieldValue(nodes []dateNode, i int) (err error) {
 		}
 	default:
 		err = r.dateNumber(nodes, i)
+	}
+	return err
+}
+
+// wholeZone reads hours with or without minutes or, for TZ, the longest abbreviation.
+func (r *dateReader) wholeZone(nodes []dateNode, i int) error {
+	if nodes[i].key == dateTZ && r.text != "" && isAlpha(r.text[0]) {
+		for n := min(len(r.text), zoneAbbrevMax); n > 0; n-- {
+			if z, _, ok := r.env.abbrevZone(r.text[:n]); ok {
+				r.text, r.abbrev, r.hasZone = r.text[n:], &z, true
+				return nil
+			}
+		}
+		return readError("invalid value \"%s\" for \"%s\"", r.text, nodes[i].literal).WithDetail("Time zone abbreviation is not recognized.")
+	}
+	err := r.zone(nodes, i)
+	if rest, has := strings.CutPrefix(r.text, ":"); has && err == nil {
+		r.text = rest
+		_, err = r.number(nodes, i, 2, &r.zoneMinute)
 	}
 	return err
 }
@@ -371,6 +395,9 @@ func (r *dateReader) yearWithComma(n dateNode) error {
 	if !ok || err != nil || digits == 0 {
 		return readError("invalid input string for \"Y,YYY\"")
 	}
+	if n := t * 1000; n != int(int32(n)) && r.env.edges18() {
+		return pgerr.New(pgerr.DatetimeFieldOverflow, "value for \"Y,YYY\" in source string is out of range")
+	}
 	r.text = rest[digits:]
 	r.yearDigits, r.hasYear = 4, true
 	return r.set(n, &r.year, t*1000+atoi(rest[:digits]))
@@ -402,8 +429,8 @@ func nearYear(year int) int {
 }
 
 // readDate is do_to_timestamp.
-func readDate(text, pattern string) (civil, *dateReader, error) {
-	r := &dateReader{all: text, text: text}
+func readDate(text, pattern string, env *Env) (civil, *dateReader, error) {
+	r := &dateReader{env: env, all: text, text: text}
 	if err := r.read(parseDateFormat(pattern)); err != nil {
 		return civil{}, r, err
 	}
@@ -446,8 +473,12 @@ func (r *dateReader) civil() (civil, error) {
 	return c, nil
 }
 
-// offset is that of TZH and TZM, in seconds east of Greenwich.
-func (r *dateReader) offset() (int, error) {
+// offset is that of the zone which has been read with a time, in seconds east of Greenwich.
+func (r *dateReader) offset(c civil) (int, error) {
+	if r.abbrev != nil {
+		local, _ := c.timestamp() // the caller refuses one that is out of range
+		return r.abbrev.offsetOfLocal(floorDiv64(local, usPerSecond) + epochUnixSeconds), nil
+	}
 	if r.zoneHour > timeZoneHourMax || r.zoneMinute > 59 {
 		return 0, dtZoneOverflow.report([]byte(r.all), "timestamp", "")
 	}
@@ -456,7 +487,9 @@ func (r *dateReader) offset() (int, error) {
 
 // date settles the date from whatever parts were given.
 func (r *dateReader) date(c *civil) error {
-	r.settleYear(c)
+	if r.settleYear(c); c.year != int(int32(c.year)) && r.env.edges18() {
+		return dtFieldOverflow.report([]byte(r.all), "timestamp", "")
+	}
 	if r.julian != 0 {
 		c.year, c.month, c.day = fromJulian(r.julian)
 	}
@@ -533,8 +566,8 @@ func (r *dateReader) settleYear(c *civil) {
 }
 
 // ToDate is to_date.
-func ToDate(text, pattern string, _ *Env) (int64, error) {
-	c, _, err := readDate(text, pattern)
+func ToDate(text, pattern string, env *Env) (int64, error) {
+	c, _, err := readDate(text, pattern, env)
 	if err != nil {
 		return 0, err
 	}
@@ -552,13 +585,13 @@ func (c civil) days(text string) (int64, error) {
 
 // ToTimestampFormat is to_timestamp(text, text).
 func ToTimestampFormat(text, pattern string, env *Env) (int64, error) {
-	c, r, err := readDate(text, pattern)
+	c, r, err := readDate(text, pattern, env)
 	if err != nil {
 		return 0, err
 	}
 	zone := zoneSpec{loc: env.location()}
 	if r.hasZone {
-		offset, err := r.offset()
+		offset, err := r.offset(c)
 		if err != nil {
 			return 0, err
 		}

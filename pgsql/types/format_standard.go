@@ -70,8 +70,8 @@ func (f *StandardFormat) parts() (dated, timed, zoned bool) {
 }
 
 // Read reads a text.
-func (f *StandardFormat) Read(text string) (Moment, error) {
-	r := &dateReader{all: text, text: text}
+func (f *StandardFormat) Read(text string, env *Env) (Moment, error) {
+	r := &dateReader{env: env, all: text, text: text}
 	if err := r.readExactly(f.nodes); err != nil {
 		return Moment{}, err
 	}
@@ -79,7 +79,7 @@ func (f *StandardFormat) Read(text string) (Moment, error) {
 	if err != nil {
 		return Moment{}, err
 	}
-	offset, err := r.offset()
+	offset, err := r.offset(c)
 	if err != nil {
 		return Moment{}, err
 	}

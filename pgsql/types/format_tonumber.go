@@ -2,6 +2,7 @@ package types
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -19,12 +20,14 @@ type numberReader struct {
 }
 
 // ToNumber is to_number.
-func ToNumber(text, pattern string) (Numeric, error) {
+func ToNumber(text, pattern string, env *Env) (Numeric, error) {
 	f, err := parseNumberFormat(pattern)
 	if err != nil {
 		return Numeric{}, err
 	}
 	switch {
+	case f.roman && !env.oldInput():
+		return f.readRoman(text)
 	case f.roman:
 		return Numeric{}, pgerr.New(pgerr.FeatureNotSupported, "\"RN\" not supported for input")
 	case f.exponent:
@@ -55,7 +58,45 @@ func ToNumber(text, pattern string) (Numeric, error) {
 	if n, err = n.ApplyTypmod(MakeNumericTypmod(f.pre+f.multi+r.after, r.after)); err != nil || f.multi == 0 {
 		return n, err
 	}
+	if env.edges18() {
+		return n.Mul(fromBig(pow10(numericMinSigDigits), int32(numericMinSigDigits+f.multi)))
+	}
 	return n.Div(fromBig(pow10(f.multi), 0))
+}
+
+// readRoman is to_number for a pattern with RN.
+func (f *numberFormat) readRoman(text string) (Numeric, error) {
+	isRoman := func(n numberNode) bool { return n.key == numberRoman || n.key == numberRomanLower }
+	at := slices.IndexFunc(f.nodes, isRoman)
+	if slices.ContainsFunc(f.nodes[at+1:], isRoman) {
+		return Numeric{}, formatError("cannot use \"RN\" twice")
+	} else if f.zero || f.decimal || f.localeSign || f.minus || f.plus || f.angle || f.shift {
+		return Numeric{}, pgerr.New(pgerr.SyntaxError, "\"RN\" is incompatible with other formats").WithDetail("\"RN\" may only be used together with \"FM\".")
+	}
+	r := numberReader{f: f, text: text}
+	for _, n := range f.nodes[:at] {
+		if r.text != "" {
+			r.node(n)
+		}
+	}
+	if r.text == "" {
+		return Numeric{}, invalidSyntax("numeric", []byte(" "))
+	}
+	const letters, lengthMax = "IVXLCDM", 15
+	numeral := strings.TrimLeft(r.text, " \t\n\v\f\r")
+	numeral = strings.ToUpper(numeral[:min(lengthMax, len(numeral)-len(strings.TrimLeft(numeral, letters+strings.ToLower(letters))))])
+	var sum, last int64
+	for _, c := range slices.Backward([]byte(numeral)) {
+		value := [...]int64{1, 5, 10, 50, 100, 500, 1000}[strings.IndexByte(letters, c)]
+		if sum += value; value < last {
+			sum -= 2 * value
+		}
+		last = value
+	}
+	if romanNumber(sum) != numeral {
+		return Numeric{}, pgerr.New(pgerr.InvalidTextRepresentation, "invalid Roman numeral")
+	}
+	return NumericInt(sum), nil
 }
 
 func (r *numberReader) skip() {

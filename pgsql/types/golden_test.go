@@ -469,7 +469,7 @@ func evaluateFormat(args []string, env *types.Env) (text string, done bool, err 
 		}
 		return text, true, err
 	case "to_number":
-		n, err := types.ToNumber(args[1], args[2])
+		n, err := types.ToNumber(args[1], args[2], nil)
 		return n.String(), true, err
 	case "to_date":
 		d, err := types.ToDate(args[1], args[2], env)
