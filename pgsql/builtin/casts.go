@@ -78,7 +78,7 @@ func canCast(from, to types.OID) bool {
 	if (f.IsArray() || isVector(from)) && t.IsArray() {
 		return canCast(f.Elem, t.Elem)
 	}
-	return types.CastLookup(from, to) != nil || types.SameStorage(from, to) || types.Reinterprets(from, to)
+	return types.CastLookup(from, to) != nil || types.SameStorage(from, to) || types.Reinterprets(from, to) || types.IsIntegerCast(from, to)
 }
 
 // isTextual tells whether values of t are converted through the input and

@@ -103,3 +103,20 @@ func appendByteaEscape(dst, b []byte) []byte {
 	}
 	return dst
 }
+
+// IsIntegerCast tells whether a cast is one between bytea and a type of integers. PostgreSQL 18 has added those, so pg_cast lacks them.
+func IsIntegerCast(from, to OID) bool {
+	return from == ByteaOID && IsInteger(to) || IsInteger(from) && to == ByteaOID
+}
+
+// convertBytes is such a cast. The bytes are the two's complement of the number, the most significant first.
+func convertBytes(from, to OID, v Value) (Value, error) {
+	if to == ByteaOID {
+		return BlobValue(AppendBinary(nil, from, -1, v, nil)), nil
+	}
+	missing := int(ByOID(to).Len) - len(v.Bytes)
+	if missing < 0 {
+		return Value{}, outOfRange(FormatType(to, -1))
+	}
+	return ParseBinary(to, -1, append(make([]byte, missing), v.Bytes...), nil)
+}

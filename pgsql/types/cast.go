@@ -182,6 +182,9 @@ func convertOther(from, to OID, typmod int32, v Value, env *Env) (Value, error) 
 			return r, err
 		}
 	}
+	if IsIntegerCast(from, to) {
+		return convertBytes(from, to, v)
+	}
 	if f := conversionOf(from, to); f != nil {
 		return f(v, typmod)
 	}

@@ -29,12 +29,17 @@ func (l *Names) InputEnv(oid types.OID) *types.Env {
 // literalEnv is Options.Literals with the forms of input that the format of the log and the level allow.
 func (l *Names) literalEnv() *types.Env {
 	if l.plainEnv == nil {
-		env, format := *l.Options.Literals, l.Options.Format
-		env.OldInput = func() bool { return format.Writable() && !format.Has(raftlog.LaterDialect) }
+		env := *l.Options.Literals
+		env.OldInput = l.awaitsLaterDialect
 		env.Level = func() level.Level { return l.Catalog.Level }
 		l.plainEnv = &env
 	}
 	return l.plainEnv
+}
+
+// awaitsLaterDialect tells whether some nodes may not know the forms of PostgreSQL 16 to 18.
+func (l *Names) awaitsLaterDialect() bool {
+	return l.Options.Format.Writable() && !l.Options.Format.Has(raftlog.LaterDialect)
 }
 
 // catalogEnv looks names up in the catalog of the plan.

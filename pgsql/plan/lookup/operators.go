@@ -96,6 +96,9 @@ func (l *Names) DeclaredCast(source, target types.OID, ctx typeconv.Context) *ca
 		return k
 	}
 	x := l.Catalog.Cast(source, target)
+	if x == nil && ctx == typeconv.Explicit && types.IsIntegerCast(source, target) && !l.awaitsLaterDialect() {
+		return &catalog.Cast{Source: source, Target: target, Context: 'e', Method: 'b'} // as any later form, it gives way to a user's
+	}
 	if x == nil || l.stored() && typeconv.FindPathway(target, source, ctx) != typeconv.PathNone {
 		return nil
 	}
