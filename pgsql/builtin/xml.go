@@ -35,6 +35,10 @@ func registerXML(r *registry) {
 		}
 		return a[0], err
 	})
+	r.support("xml_indent", true, func(e *Env, a []types.Value) (types.Value, error) {
+		text, err := xpath.Indent(e.buffer(), a[0].Bytes, a[1].Bool(), e.meter)
+		return e.text(text), err
+	})
 	r.native("xml_parse($1,0,0)", "texttoxml")
 	r.native("($1)", "xmltotext")
 	r.native("xml_formed($1,0,0)", "xml_is_well_formed")

@@ -44,6 +44,12 @@ func (p *parser) xmlFunc(at ast.At, k kind) ast.Expr {
 		s := &ast.XMLSerialize{At: at, Document: p.documentOrContent(), X: p.expr()}
 		p.expect(kwAs)
 		s.Type = p.simpleTypeName()
+		if no := p.accept(kwNo); p.at(tIdent) && p.tok.str == "indent" {
+			p.advance()
+			s.Indent = !no
+		} else if no {
+			p.expect(tEOF)
+		}
 		p.expect(')')
 		return s
 	case kwXmlexists:

@@ -27,6 +27,7 @@ const (
 	cdataNode
 	commentNode
 	instructionNode
+	doctypeNode // only Indent has it
 )
 
 // Node is a part of a document, or all of it.
@@ -65,7 +66,11 @@ func Parse(text []byte, meter *types.Meter) (*Node, error) {
 		return nil, err
 	}
 	_, text = types.CutXMLDeclaration(text)
-	b := builder{at: &Node{}}
+	return (&builder{at: &Node{}}).read(text, meter)
+}
+
+// read makes the nodes of a text that is well-formed, and has no declaration.
+func (b *builder) read(text []byte, meter *types.Meter) (*Node, error) {
 	for d := xml.NewDecoder(bytes.NewReader(text)); ; {
 		from := d.InputOffset()
 		token, _ := d.RawToken() // it has been checked
@@ -85,6 +90,7 @@ func Parse(text []byte, meter *types.Meter) (*Node, error) {
 type builder struct {
 	at           *Node // that is open
 	nodes, depth int
+	whole        bool // it keeps the text around the elements at the top, and the document type
 }
 
 func (b *builder) add(n *Node) *Node {
@@ -103,8 +109,12 @@ func (b *builder) take(token xml.Token, source []byte) error {
 	case xml.CharData:
 		if bytes.HasPrefix(source, []byte("<![CDATA[")) {
 			b.add(&Node{kind: cdataNode, text: string(t)})
-		} else if b.depth > 0 {
+		} else if b.depth > 0 || b.whole {
 			b.add(&Node{kind: textNode, text: string(t)})
+		}
+	case xml.Directive:
+		if b.whole {
+			b.add(&Node{kind: doctypeNode, text: string(source)})
 		}
 	case xml.Comment:
 		b.add(&Node{kind: commentNode, text: string(t)})
@@ -220,11 +230,25 @@ func (n *Node) write(dst []byte, inherited []binding, plain rune) []byte {
 		return append(dst, inElement.Replace(n.text)...)
 	case cdataNode:
 		return fmt.Appendf(dst, "<![CDATA[%s]]>", n.text)
+	case doctypeNode:
+		return append(dst, n.text...)
 	case commentNode:
 		return fmt.Appendf(dst, "<!--%s-->", n.text)
 	case instructionNode:
 		return fmt.Appendf(dst, "<?%s?>", strings.TrimSuffix(n.name+" "+n.text, " "))
 	}
+	if dst = n.writeTag(dst, inherited, plain); n.children == nil {
+		return append(dst, "/>"...)
+	}
+	dst = append(dst, '>')
+	for _, child := range n.children {
+		dst = child.write(dst, nil, plain)
+	}
+	return fmt.Appendf(dst, "</%s>", n.fullName())
+}
+
+// writeTag appends the start tag of an element without its end.
+func (n *Node) writeTag(dst []byte, inherited []binding, plain rune) []byte {
 	dst = fmt.Appendf(dst, "<%s", n.fullName())
 	for _, b := range slices.Concat(n.declared, inherited) {
 		dst = fmt.Appendf(dst, ` %s="%s"`, strings.TrimSuffix("xmlns:"+b.prefix, ":"), inAttribute.Replace(b.uri))
@@ -240,12 +264,5 @@ func (n *Node) write(dst []byte, inherited []binding, plain rune) []byte {
 		}
 		dst = append(dst, '"')
 	}
-	if n.children == nil {
-		return append(dst, "/>"...)
-	}
-	dst = append(dst, '>')
-	for _, child := range n.children {
-		dst = child.write(dst, nil, plain)
-	}
-	return fmt.Appendf(dst, "</%s>", n.fullName())
+	return dst
 }

@@ -438,6 +438,7 @@ type XMLSerialize struct {
 	Document bool
 	X        Expr
 	Type     *TypeName
+	Indent   bool
 }
 
 func (*Const) expr()            {}

@@ -234,7 +234,9 @@ func (p *printer) compound(e Expr) {
 		p.text("XMLSERIALIZE(", documentWord(e.Document))
 		p.expr(e.X)
 		p.text(" AS ")
-		p.typeName(e.Type)
+		if p.typeName(e.Type); e.Indent {
+			p.text(" INDENT")
+		}
 		p.text(")")
 	}
 }

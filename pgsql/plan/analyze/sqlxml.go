@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/plan/typeconv"
@@ -62,7 +63,11 @@ func (b xmlBuilder) build(e *ast.XMLExpr) tree.Expr {
 		return xmlCall(types.XMLOID, "xml_root($1, ifnull($2, ''), $3)", b.as(types.XMLOID, e.Args[0], "XMLROOT"), b.as(types.TextOID, e.Args[1], "XMLROOT"), textConst(e.Option))
 	case ast.XMLPI:
 		if strings.EqualFold(e.Name, "xml") {
-			b.fail(-1, pgerr.New(pgerr.SyntaxError, "invalid XML processing instruction").WithDetail("XML processing instruction target name cannot be \"%s\".", e.Name))
+			code := pgerr.SyntaxError
+			if b.names.Catalog.Level.Has(level.EdgeCases) {
+				code = "2200T"
+			}
+			b.fail(-1, pgerr.New(code, "invalid XML processing instruction").WithDetail("XML processing instruction target name cannot be \"%s\".", e.Name))
 		} else if e.Args == nil {
 			return xmlConcat(textConst("<?" + types.XMLName(e.Name, false) + "?>"))
 		}
@@ -117,10 +122,17 @@ func (b xmlBuilder) serialize(e *ast.XMLSerialize) tree.Expr {
 	if e.Document {
 		sql = "xml_document($1)"
 	}
+	indent := ""
+	if e.Indent {
+		b.needsLaterDialect(e.Pos(), "INDENT")
+		sql, indent = fmt.Sprintf("xml_indent(%s, %t)", sql, e.Document), " INDENT"
+	} else if b.names.Catalog.Level.Has(level.BareColumns) {
+		indent = " NO INDENT"
+	}
 	oid, typmod := b.names.TypeName(e.Type)
 	text := &tree.Template{Base: tree.Typed(types.TextOID, -1, -1), SQL: sql, Args: []tree.Expr{b.as(types.XMLOID, e.X, "XMLSERIALIZE")}}
 	if b.prints && types.IsBuiltin(oid) {
-		text.Words = []string{"XMLSERIALIZE(" + xmlOption(e.Document), " AS " + types.FormatType(oid, typmod) + ")"}
+		text.Words = []string{"XMLSERIALIZE(" + xmlOption(e.Document), " AS " + types.FormatType(oid, typmod) + indent + ")"}
 	}
 	x, ok := b.CoerceTo(text, oid, typmod, typeconv.Implicit, -1)
 	if !ok {
