@@ -13,6 +13,8 @@ import (
 //	sql_json_passing(names, type, value, …)                        the variables of PASSING
 //	sql_json_query(clauses, type, typmod, column, item, path, variables)
 //	sql_json_convert(clauses, type, typmod, item)                  an item as JSON_QUERY returns it
+//	sql_json_behavior(clauses, type, typmod, item, what)           the same for the value ON EMPTY or ON ERROR
+//	sql_json_unfit(what)                                           fails for such a value that a domain refuses
 //
 // With JSONDeferred the result of sql_json_query is a JSONOutcome followed by the value, which sql_json_outcome and sql_json_result
 // take apart. The statement then computes what ON EMPTY or ON ERROR says only where it is needed.
@@ -48,11 +50,24 @@ func registerJSONQueries(r *registry) {
 	r.support("sql_json_passing", false, passJSON)
 	r.support("sql_json_query", true, sqlJSONQuery)
 	r.support("sql_json_convert", true, func(e *Env, a []types.Value) (types.Value, error) { return jsonAskingOf(e, a).convert(a[3].Bytes) })
+	r.support("sql_json_behavior", true, func(e *Env, a []types.Value) (types.Value, error) {
+		v, err := jsonAskingOf(e, a).convert(a[3].Bytes)
+		if types.IsBadInput(err) {
+			err = unfitBehavior(a[4]).WithDetail("%s", pgerr.From(err).Message)
+		}
+		return v, err
+	})
+	r.support("sql_json_unfit", true, func(_ *Env, a []types.Value) (types.Value, error) { return types.Value{}, unfitBehavior(a[0]) })
 	r.support("sql_json_outcome", true, func(_ *Env, a []types.Value) (types.Value, error) { return types.IntValue(int64(a[0].Bytes[0])), nil })
 	r.support("sql_json_result", true, func(_ *Env, a []types.Value) (types.Value, error) {
 		v, _, _ := types.CutTagged(a[0].Bytes[1:])
 		return v, nil
 	})
+}
+
+// unfitBehavior is the error for a value ON EMPTY or ON ERROR that the result cannot have. what is how the message calls that value.
+func unfitBehavior(what types.Value) *pgerr.Error {
+	return pgerr.New(pgerr.DatatypeMismatch, "could not coerce %s to the RETURNING type", what.Bytes)
 }
 
 // jsonPassing has the variables of PASSING: tagged names and items in turn.

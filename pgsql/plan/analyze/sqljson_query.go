@@ -98,7 +98,10 @@ func (c jsonCall) ask(column string, item, path, variables tree.Expr) *jsonAskin
 		q.say(" " + cmp.Or(c.Wrapper, "WITHOUT") + " WRAPPER " + cmp.Or(c.Quotes, "KEEP") + " QUOTES")
 	}
 	onEmpty, onError := q.behavior(c.OnEmpty, "ON EMPTY", builtin.JSONErrorOnEmpty), q.behavior(c.OnError, "ON ERROR", builtin.JSONErrorOnError)
-	q.compute(onEmpty, onError)
+	if c.name != ast.JSONExists {
+		onEmpty = q.tested(onEmpty, c.OnEmpty, "ON EMPTY")
+	}
+	q.compute(onEmpty, q.tested(onError, c.OnError, "ON ERROR"))
 	return q
 }
 
@@ -177,9 +180,28 @@ func (q *jsonAsking) behavior(b *ast.JSONBehavior, when string, raises builtin.J
 		return strconv.Itoa(b2i(b.Kind == "TRUE"))
 	case b.Kind != "NULL" && b.Kind != "UNKNOWN":
 		text := map[string]string{"TRUE": "true", "FALSE": "false", "EMPTY ARRAY": "[]", "EMPTY OBJECT": "{}"}[b.Kind]
-		return fmt.Sprintf("sql_json_convert(0,%d,%d,'%s')", q.result.OID, q.result.Typmod, text)
+		return fmt.Sprintf("sql_json_behavior(0,%d,%d,'%s',%s)", q.result.OID, q.result.Typmod, text, q.behaviorName(b, when))
 	}
 	return ""
+}
+
+// behaviorName is the literal by which errors call the value of a clause, which may be nil.
+func (q *jsonAsking) behaviorName(b *ast.JSONBehavior, when string) string {
+	return "'" + when + " expression (" + cmp.Or(b, &ast.JSONBehavior{Kind: jsonBehaviors[q.name].allowed[0]}).Kind + ")'"
+}
+
+// tested has the value that behavior has returned for a clause fail where the domain of the result refuses it.
+func (q *jsonAsking) tested(sql string, b *ast.JSONBehavior, when string) string {
+	if q.result.Domain == 0 || q.prints || q.how&builtin.JSONErrorOnError != 0 || b != nil && b.Kind == "ERROR" {
+		return sql
+	}
+	value := cmp.Or(sql, "NULL")
+	valid := q.belongsTo(&tree.Template{Base: q.x.Base, SQL: "(" + value + ")", Args: slices.Clone(q.x.Args), Lax: true}, q.result.Domain)
+	if valid == nil {
+		return sql
+	}
+	q.x.Args = append(q.x.Args, valid)
+	return fmt.Sprintf("iif($%d,%s,sql_json_unfit(%s))", len(q.x.Args), value, q.behaviorName(b, when))
 }
 
 // defaultValue analyzes the expression of DEFAULT. (transformJsonBehavior)
@@ -193,6 +215,10 @@ func (q *jsonAsking) defaultValue(e ast.Expr) tree.Expr {
 		q.failf(x.Position(), pgerr.DatatypeMismatch, "DEFAULT expression must not contain column references")
 	}
 	how, t := typeconv.Explicit, q.result
+	q.checkDefaultCollation(x)
+	if cast, ok := x.(*tree.Checked); ok && t.Domain != 0 && tree.DomainOf(x) == t.Domain && !q.prints { // tested has the same tests
+		x = *cast.Operand(0)
+	}
 	if category := typeconv.Category(t.OID); category == 'S' || category == 'V' {
 		how = typeconv.Assignment
 	}
@@ -201,11 +227,23 @@ func (q *jsonAsking) defaultValue(e ast.Expr) tree.Expr {
 		return &tree.Template{Base: tree.Typed(t.OID, t.Typmod, x.Position()), SQL: sql, Args: []tree.Expr{x}, Words: []string{"", ""}}
 	}
 	y, ok := q.CoerceTo(x, t.OID, t.Typmod, how, x.Position())
-	if name := q.names.TypeText(cmp.Or(t.Domain, t.OID)); !ok {
+	if name := q.names.FullTypeText(cmp.Or(t.Domain, t.OID), types.TypmodUnknown); !ok {
 		q.fail(x.Position(), pgerr.New(pgerr.CannotCoerce, "cannot cast behavior expression of type %s to %s", q.names.TypeText(x.Type()), name).
 			WithHint("You will need to explicitly cast the expression to type %s.", name))
 	}
 	return y
+}
+
+// checkDefaultCollation refuses an expression of DEFAULT that has another collation than the type of the result.
+func (q *jsonAsking) checkDefaultCollation(x tree.Expr) {
+	cat, wanted := q.names.Catalog, catalog.TypeCollation(q.result.OID)
+	if domain := cat.Domain(q.result.Domain); domain != nil {
+		wanted = domain[0].Collation
+	}
+	if own := q.Collations().Of(x).AsColumn().OID; x.Type() != types.UnknownOID && own != 0 && wanted != 0 && own != wanted {
+		q.fail(x.Position(), pgerr.New(pgerr.CollationMismatch, "collation of DEFAULT expression conflicts with RETURNING clause").
+			WithDetail("\"%s\" versus \"%s\"", cat.CollationName(own), cat.CollationName(wanted)))
+	}
 }
 
 // isConstantOrCall is ValidJsonBehaviorDefaultExpr.

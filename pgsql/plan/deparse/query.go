@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -435,7 +436,7 @@ func (p *deparser) target(t *tree.Target, i int, c queryContext) {
 		name = c.columns[i]
 	}
 	if name != known {
-		p.s(" AS ", catalog.QuoteIdent(name))
+		p.s(" AS ", p.label(name))
 	}
 }
 
@@ -506,4 +507,18 @@ func (p *deparser) sortExpr(x tree.Expr) {
 	if paren {
 		p.s(")")
 	}
+}
+
+// jsonWords are the key words of SQL/JSON that PostgreSQL 18 quotes as the name of a column.
+var jsonWords = []string{
+	"json", "json_array", "json_arrayagg", "json_exists", "json_object", "json_objectagg", "json_query", "json_scalar", "json_serialize",
+	"json_table", "json_value",
+}
+
+// label writes the name of an output column.
+func (p *deparser) label(name string) string {
+	if slices.Contains(jsonWords, name) && p.shows() && p.query.Cat.Level.Has(level.BareColumns) {
+		return `"` + name + `"`
+	}
+	return catalog.QuoteIdent(name)
 }
