@@ -144,6 +144,10 @@ func float8Out(dst []byte, v Value, env *Env) []byte {
 }
 
 func float4Out(dst []byte, v Value, env *Env) []byte {
+	// This real is a little less than 0.0001, but its shortest digits are not. The last release printed it with an exponent.
+	if f := v.Float8(); math.Abs(f) == float64(float32(1e-4)) && orDefault(env).ExtraFloatDigits > 0 && !env.oldInput() {
+		return strconv.AppendFloat(dst, f, 'f', -1, 32)
+	}
 	return AppendFloat(dst, v.Float8(), 32, orDefault(env).ExtraFloatDigits)
 }
 
