@@ -71,15 +71,7 @@ func randomNumeric(e *Env, a []types.Value) (types.Value, error) {
 		return types.Value{}, err
 	}
 	most, _ := new(big.Int).SetString(strings.Replace(span.String(), ".", "", 1), 10)
-	steps := new(big.Int)
-	for drawn := make([]byte, (most.BitLen()+7)/8); ; {
-		for i := range drawn {
-			drawn[i] = byte(e.randomUpTo(math.MaxUint8))
-		}
-		if steps.Rsh(steps.SetBytes(drawn), uint(8*len(drawn)-most.BitLen())).Cmp(most) <= 0 {
-			break
-		}
-	}
+	steps := e.randomDigits(most, span.Scale())
 	n, err := types.ParseNumeric([]byte(steps.String() + "e-" + strconv.Itoa(span.Scale())))
 	if err == nil {
 		n, err = low.Add(n)
@@ -88,6 +80,40 @@ func randomNumeric(e *Env, a []types.Value) (types.Value, error) {
 		return types.Value{}, err
 	}
 	return e.numeric(n), nil
+}
+
+// randomDigits returns a number from 0 to most, which are the digits of a numeric with a scale. PostgreSQL draws such a number in groups
+// of four digits that are aligned at the decimal point, and so this does, too.
+func (e *Env) randomDigits(most *big.Int, scale int) *big.Int {
+	const group, chunk = 4, 16
+	digits, padding := most.String(), (group-scale%group)%group
+	head := min(len(digits), chunk-(group-(len(digits)+padding)%group)%group)
+	first, _ := strconv.ParseUint(digits[:head], 10, 64)
+	for n := new(big.Int); ; {
+		n.SetUint64(e.randomUpTo(first))
+		for left := len(digits) - head; left > 0; {
+			width := min(left, group)
+			if left >= chunk {
+				width = chunk
+			}
+			drawn, unit := e.randomUpTo(powerOfTen(width)-1), powerOfTen(min(width, group))
+			for left -= width; width > 0; width -= group { // the last group of a chunk comes first
+				n.Add(n.Mul(n, new(big.Int).SetUint64(unit)), new(big.Int).SetUint64(drawn%unit))
+				drawn /= unit
+			}
+		}
+		if n.Cmp(most) <= 0 {
+			return n
+		}
+	}
+}
+
+func powerOfTen(exponent int) uint64 {
+	n := uint64(1)
+	for range exponent {
+		n *= 10
+	}
+	return n
 }
 
 func checkBound(which string, n types.Numeric) error {
