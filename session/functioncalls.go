@@ -119,3 +119,10 @@ func (f *functions) sleep(seconds float64) error {
 		return context.Cause(ctx)
 	}
 }
+
+// Notice implements builtin.Noticer.
+func (f *functions) Notice(e *pgerr.Error) {
+	if f.calls.reply != nil {
+		(*Session)(f).notice(e, f.calls.reply)
+	}
+}

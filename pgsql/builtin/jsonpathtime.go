@@ -139,12 +139,14 @@ func (r *pathRun) convertMoment(x *types.PathItem, m types.Moment, text string) 
 	if x.Digits == nil {
 		return m, nil
 	}
-	const precisionMax = 6
 	precision, ok := int32Of(x.Digits[0])
 	if !ok {
 		return m, pathFails(invalidDatetimeArgument, "time precision of jsonpath item method .%s() is out of range for type integer", x.Op)
 	}
-	m.Value, err = types.ApplyTypmod(to, int32(min(precision, precisionMax)), m.Value, true)
+	if precision > TimePrecisionMax {
+		r.env.notice("WARNING", PrecisionReduced(to, int(precision)))
+	}
+	m.Value, err = types.ApplyTypmod(to, int32(min(precision, TimePrecisionMax)), m.Value, true)
 	return m, err
 }
 

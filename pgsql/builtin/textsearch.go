@@ -53,6 +53,9 @@ func registerTextSearch(r *registry) {
 				return types.Value{}, err
 			}
 			query, err := c.Query(a[0].Bytes, q.syntax, q.join, e.Format.Has(raftlog.LongSearchWords), e.meter)
+			if err == nil && query == nil {
+				e.noticeEmptyQuery(a[0].Bytes, q.syntax)
+			}
 			return query.Value(), err
 		})
 	}

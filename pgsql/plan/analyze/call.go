@@ -388,12 +388,10 @@ func (a *Analyzer) stored(analyze func()) {
 func (a *Analyzer) valueFunction(s *Scope, e *ast.SQLValueFunction) tree.Expr {
 	now := func(oid types.OID) tree.Expr {
 		x := a.callNamed("now", nil, e.Pos())
-		const precisionMax = 6
-		mod := int32(min(e.Precision, precisionMax))
-		if name := types.ByOID(oid).Name; e.Precision > precisionMax {
-			word, zoned := strings.CutSuffix(strings.ToUpper(name), "TZ")
-			a.names.Warning(pgerr.InvalidParameterValue, "%s(%d)%s precision reduced to maximum allowed, %d",
-				word, e.Precision, map[bool]string{true: " WITH TIME ZONE"}[zoned], precisionMax)
+		mod := int32(min(e.Precision, builtin.TimePrecisionMax))
+		if e.Precision > builtin.TimePrecisionMax {
+			reduced := builtin.PrecisionReduced(oid, int(e.Precision))
+			a.names.Warning(reduced.Code, "%s", reduced.Message)
 		}
 		y, _ := a.CoerceTo(x, oid, mod, typeconv.Explicit, e.Pos())
 		return y
