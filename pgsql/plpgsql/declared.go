@@ -13,7 +13,7 @@ import (
 // one the actual types of its arguments are needed.
 func SignatureOf(cat *catalog.Catalog, f *catalog.Function, name string, actual []types.OID) *Signature {
 	concrete := func(oid types.OID) Type { return Type{typeconv.Concrete(oid, actual, f.Args), -1} }
-	s := &Signature{Name: name, Result: concrete(f.Result), ReturnsSet: f.ReturnsSet, Procedure: f.Kind == 'p', Trigger: f.Result == types.TriggerOID}
+	s := &Signature{OID: f.OID, Name: name, Result: concrete(f.Result), ReturnsSet: f.ReturnsSet, Procedure: f.Kind == 'p', Trigger: f.Result == types.TriggerOID}
 	s.Event = f.Result == types.EventTriggerOID
 	if rel := rowOf(cat, f.ResultType); rel != nil {
 		s.Row, s.rowOf = FieldsOf(rel), rel

@@ -435,7 +435,7 @@ func (p *parser) using(until ...string) []*expression {
 
 // diagnosticItems are those of GET DIAGNOSTICS, and whether they are for GET STACKED.
 var diagnosticItems = map[string]bool{
-	"row_count": false, "pg_context": false, "pg_exception_context": true, "pg_exception_detail": true,
+	"row_count": false, "pg_context": false, "pg_routine_oid": false, "pg_exception_context": true, "pg_exception_detail": true,
 	"pg_exception_hint": true, "returned_sqlstate": true, "column_name": true, "constraint_name": true, "pg_datatype_name": true,
 	"message_text": true, "table_name": true, "schema_name": true,
 }

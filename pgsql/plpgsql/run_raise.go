@@ -178,6 +178,8 @@ func (c *call) diagnostics(s *diagnostics) error {
 		switch {
 		case d.item == "row_count":
 			v, t = types.IntValue(c.count), Type{types.Int8OID, -1}
+		case d.item == "pg_routine_oid":
+			v, t = types.IntValue(int64(c.Signature.OID)), Type{types.OidOID, -1}
 		case d.item == "pg_context":
 			v = types.TextValue(c.context())
 		default:

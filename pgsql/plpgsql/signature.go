@@ -12,7 +12,8 @@ import (
 // Signature is what a function is declared with. Its types are those of one call: none is
 // polymorphic.
 type Signature struct {
-	Name       string // in the context of errors: "f(integer)"
+	OID        types.OID // 0 for a block of DO
+	Name       string    // in the context of errors: "f(integer)"
 	Args       []Argument
 	Result     Type // OID 0: void, or a row of the OUT arguments
 	ReturnsSet bool
