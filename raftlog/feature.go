@@ -63,7 +63,7 @@ const (
 	DomainRanges          // the bounds of a type of ranges may have a domain
 	PatternBrackets       // a brace that begins no bound is a character of a regular expression, and brackets of SIMILAR TO nest
 	Vectors               // the extension vector can be installed
-	BaseTypes             // a schema may declare shell types and base types
+	BaseTypes             // a schema may declare shell types, base types, and ranges of bit strings
 	SmallExtensions       // the extensions moddatetime and tsm_system_rows can be installed
 	LaterDialect          // definitions and writes may have the syntax, the functions and the input forms of PostgreSQL 16 to 18
 	Subscriptions         // databases have subscriptions and replication origins

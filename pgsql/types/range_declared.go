@@ -14,6 +14,7 @@ const subtypeShift = 22
 var rangeSubtypes = []OID{
 	Int2OID, Int4OID, Int8OID, NumericOID, Float4OID, Float8OID, DateOID, TimeOID, TimestampOID, TimestamptzOID, MoneyOID,
 	TextOID, TextOID, VarcharOID, VarcharOID, UUIDOID, InetOID, MacaddrOID, ByteaOID, IntervalOID, TimetzOID, 1007, 1016, // int4[], int8[]
+	VarbitOID, // since format 7
 }
 
 // numberSubtypes is how many of them are in the order of some numbers. The others came with format 6.

@@ -23,7 +23,7 @@ func (d *Planner) CreateRange(s *ast.CreateRangeStmt) *Change {
 	var elem, domain types.OID
 	var typmod int32
 	var collation uint32
-	var difference []string
+	var difference, class []string
 	for _, o := range s.Options {
 		name, _ := o.Arg.(*ast.TypeName)
 		if word, plain := o.Arg.(ast.DefString); plain {
@@ -36,6 +36,8 @@ func (d *Planner) CreateRange(s *ast.CreateRangeStmt) *Change {
 			multi = name.Names
 		case o.Name == "collation" && name != nil:
 			collation = d.names.Collation(name.Names, -1).OID
+		case o.Name == "subtype_opclass" && name != nil:
+			class = name.Names
 		case o.Name == "subtype_diff" && name != nil: // it only helps PostgreSQL's GiST
 			difference = name.Names
 		default:
@@ -48,6 +50,12 @@ func (d *Planner) CreateRange(s *ast.CreateRangeStmt) *Change {
 		d.fail(-1, pgerr.Unsupported("ranges of type %s are not supported", d.typeText(cmp.Or(domain, elem))))
 	} else if domain != 0 {
 		d.needFormat(raftlog.DomainRanges, "a type of ranges over a domain")
+	}
+	if elem == types.VarbitOID {
+		d.needFormat(raftlog.BaseTypes, "a type of ranges over bit varying")
+	}
+	if class != nil && d.ordersByPattern(elem, class) {
+		collation = catalog.CCollationOID
 	}
 	d.checkRangeCollation(elem, collation)
 	if difference != nil {
@@ -76,4 +84,15 @@ func (d *Planner) checkRangeCollation(elem types.OID, collation uint32) {
 	case types.IsText(elem) && d.names.Catalog.Order(elem, cmp.Or(collation, catalog.DefaultCollationOID)).Collated():
 		d.fail(-1, pgerr.Unsupported("ranges of texts in the order of a language are not supported").WithHint("Add collation = \"C\"."))
 	}
+}
+
+// ordersByPattern tells whether the operator class of a type of ranges compares the bytes of texts. Any other has to be the default class.
+func (d *Planner) ordersByPattern(elem types.OID, name []string) bool {
+	x := d.findOperatorGroup(catalog.PgOpclassOID, &ast.ObjectWithArgs{Name: name, Using: "btree"}, false)
+	byPattern := types.IsText(elem) && catalog.ByPattern(x.OID) && catalog.OpClassByOID(x.OID).Input == types.TextOID
+	if !byPattern && x.OID != catalog.DefaultOpClass("btree", elem) {
+		d.fail(-1, pgerr.Unsupported("ranges of type %s with the operator class \"%s\" are not supported", d.typeText(elem), x.Name).
+			WithHint("Leave out subtype_opclass."))
+	}
+	return byPattern
 }
