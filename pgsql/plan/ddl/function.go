@@ -196,7 +196,7 @@ func (d *Planner) findFunction(object ast.ObjectType, o *ast.ObjectWithArgs, mis
 		}
 	}
 	name := strings.Join(o.Name, ".")
-	text := typeconv.CallSignature(o.Name, args, nil, d.typeText)
+	text := typeconv.CallSignature(o.Name, args, nil, func(oid types.OID) string { return d.names.FullTypeText(oid, types.TypmodUnknown) })
 	if object == ast.ObjectAggregate && len(args) == 0 {
 		text = name + "(*)"
 	}

@@ -119,7 +119,7 @@ func (l *Names) lookupType(t *ast.TypeName) types.OID {
 	if declared := l.declaredNamed(t.Names); declared != nil {
 		return l.declaredType(t, declared)
 	}
-	l.Failf(t.Pos(), pgerr.UndefinedObject, "type \"%s\" does not exist", strings.Join(t.Names, "."))
+	l.Failf(t.Pos(), pgerr.UndefinedObject, "type \"%s%s\" does not exist", strings.Join(t.Names, "."), strings.Repeat("[]", min(len(t.ArrayBounds), 1)))
 	return 0
 }
 
