@@ -51,7 +51,8 @@ const (
 	// SafePath: the functions that REFRESH MATERIALIZED VIEW, CREATE INDEX and REINDEX run see only pg_catalog and pg_temp.
 	SafePath = V18
 	// Collations: there are the provider builtin and the collations unicode, pg_c_utf8 and pg_unicode_fast. Locales of ICU get their
-	// standard form. LIKE and searches for a part of a text take a nondeterministic collation, and do not fail.
+	// standard form. LIKE and searches for a part of a text take a nondeterministic collation, and do not fail. A foreign key
+	// with such a collation must have it on both sides.
 	Collations = V18
 	// EdgeCases: input and functions refuse, accept and report odd values as version 18 does. No immutable function gives another
 	// value than at level 15, because an index may hold that value.

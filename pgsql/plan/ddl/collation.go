@@ -319,3 +319,17 @@ func (d *dropper) collationInRelation(oid uint32, name string, r *catalog.Relati
 	}
 	return list
 }
+
+// checkForeignCollations refuses, from level 18 on, a foreign key between columns for which different texts are equal.
+func (d *Planner) checkForeignCollations(k *catalog.Constraint, c, to *catalog.Column) {
+	cat := d.names.Catalog
+	if c.Collation == to.Collation || c.Collation == 0 || to.Collation == 0 || !cat.Level.Has(level.Collations) {
+		return
+	}
+	if !d.order(c).Deterministic() || !d.order(to).Deterministic() {
+		d.fail(-1, pgerr.New(pgerr.CollationMismatch, "foreign key constraint \"%s\" cannot be implemented", k.Name).
+			WithDetail("Key columns \"%s\" of the referencing table and \"%s\" of the referenced table have incompatible collations: \"%s\" and \"%s\". "+
+				"If either collation is nondeterministic, then both collations have to be the same.",
+				c.Name, to.Name, cat.CollationName(c.Collation), cat.CollationName(to.Collation)))
+	}
+}

@@ -373,6 +373,7 @@ func (d *Planner) checkForeignForm(r, ref *catalog.Relation, def *ast.Constraint
 	}
 	for n, num := range k.Columns {
 		c, to := r.ColumnByNum(num), ref.ColumnByNum(k.RefColumns[n])
+		d.checkForeignCollations(k, c, to)
 		if c.Generated != 0 {
 			d.checkGeneratedAction("ON UPDATE", k.OnUpdate, "cnd")
 			d.checkGeneratedAction("ON DELETE", k.OnDelete, "nd")
