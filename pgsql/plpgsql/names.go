@@ -204,6 +204,9 @@ func (v *visible) parameter(name string, t Type, from source) *ast.Variable {
 	return &ast.Variable{Param: len(v.sources), Name: name, Type: uint32(t.OID), Typmod: t.Typmod, Conflict: v.scope.conflict}
 }
 
+// Internal implements lookup.InternalBody.
+func (v *visible) Internal() bool { return v.scope.function.internal }
+
 // Variable implements ast.Variables.
 func (v *visible) Variable(names []string) (*ast.Variable, error) {
 	number, rest, ok := v.scope.find(names)

@@ -24,7 +24,8 @@ type Signature struct {
 	Row        []Field // of the result where it is a row; nil otherwise, or where it is not known (record)
 	Packed     bool    // the caller takes each row of a set as one value
 
-	rowOf *catalog.Relation // that Row is of
+	rowOf    *catalog.Relation // that Row is of
+	internal bool              // the function was declared in the language internal
 }
 
 // Argument is one of a function: its Mode is that of pg_proc.proargmodes.
