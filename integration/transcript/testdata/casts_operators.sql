@@ -4,7 +4,7 @@ SELECT 'a'::int;
 SELECT CAST('2020-01-01' AS int);
 SELECT 1::date;
 SELECT now()::int;
-SELECT 1::bytea;
+SELECT 1::point;
 SELECT true::numeric;
 SELECT 'x'::nosuchtype;
 SELECT 1 + + 2, - - 3, 2 - -2, -2 ^ 2, 2 ^ 3 ^ 2, 1 + 2 * 3, (1 + 2) * 3, 7 / 2 * 2, 10 - 2 - 3;
