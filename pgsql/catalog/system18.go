@@ -76,7 +76,6 @@ var viewColumns = map[string]string{
 	"pg_stat_checkpointer.write_time":          "pg_stat_get_checkpoint_write_time()",
 	"pg_stat_gssapi.credentials_delegated":     "false",
 	"pg_stat_subscription.leader_pid":          "NULL::integer",
-	"pg_stats.range_empty_frac":                "NULL::real",
 	"pg_stat_subscription.worker_type":         "CASE WHEN relid IS NOT NULL THEN 'table synchronization' WHEN pid IS NOT NULL THEN 'apply' END",
 }
 
@@ -104,7 +103,7 @@ var system18 = sync.OnceValue(func() map[uint32]*Relation {
 		}
 	}
 	for f := range syscat.Select18("views", "oid query") {
-		r := Empty().RelationByOID(fieldOID(f[0])).clone()
+		r := cmp.Or(all[fieldOID(f[0])], Empty().RelationByOID(fieldOID(f[0])).clone())
 		r.View.SQL, all[r.OID] = f[1], r
 	}
 	return all

@@ -26,7 +26,7 @@ const attributesSQL = `SELECT relname, concat_ws(E'\t', relname, attname, typnam
 	WHERE c.oid < 16384 AND relkind IN ('r', 'v') AND attnum > 0 ORDER BY relname, attnum`
 
 // rewrittenViews are those whose queries have changed in more than their select lists.
-const rewrittenViews = `('check_constraints', 'constraint_column_usage', 'table_constraints')`
+const rewrittenViews = `('check_constraints', 'constraint_column_usage', 'pg_stats', 'table_constraints')`
 
 // TestLevel18Rows compares the catalogs of PostgreSQL 18 with level18.txt and, with -rewrite, writes the file.
 func TestLevel18Rows(t *testing.T) {
