@@ -55,8 +55,8 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return f.blockingPIDs(args[0]), nil
 	case "pg_isolation_test_session_is_blocked":
 		return f.isBlocked(args[0], args[1])
-	case "pg_restore_relation_stats", "pg_restore_attribute_stats":
-		return f.declineStatistics(), nil
+	case "pg_restore_relation_stats", "pg_restore_attribute_stats", "pg_clear_relation_stats", "pg_clear_attribute_stats":
+		return f.inTransaction(func(h *functionHost) (types.Value, error) { return h.callRestore(function, cloned(args)) })
 	case "pg_event_trigger_table_rewrite_oid", "pg_event_trigger_table_rewrite_reason":
 		return f.tableRewrite(function)
 	case "pg_identify_object", "pg_identify_object_as_address":
@@ -84,16 +84,6 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return result, err
 	}
 	return types.Value{}, pgerr.Unsupported("function %s is not supported", function)
-}
-
-// declineStatistics answers as PostgreSQL 18 does where it cannot restore the statistics of a dump. A dump has a call
-// for each column, so the session is warned once.
-func (f *functions) declineStatistics() types.Value {
-	if !f.declinedStatistics {
-		f.warnings = append(f.warnings, warning(pgerr.Warning, "statistics are not restored: they are gathered automatically, or by ANALYZE"))
-	}
-	f.declinedStatistics = true
-	return types.BoolValue(false)
 }
 
 // sleep waits, or until the running statement is canceled.

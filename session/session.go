@@ -53,8 +53,7 @@ type Session struct {
 	endExport      func()   // ends the snapshot that its last command has exported; else nil
 	sending        atomic.Pointer[walsender.Sender]
 
-	auditNumbers       auditNumbers
-	declinedStatistics bool // it has been warned of that
+	auditNumbers auditNumbers
 }
 
 // TxStatus implements pgwire.Session.

@@ -16,15 +16,20 @@ import (
 // Built-in functions that run statements, as those of schemas do.
 
 // callLargeObject runs a function on large objects for a query that runs.
-func (f *functions) callLargeObject(function string, args []types.Value) (v types.Value, err error) {
+func (f *functions) callLargeObject(function string, args []types.Value) (types.Value, error) {
+	return f.inTransaction(func(h *functionHost) (types.Value, error) { return f.calls.objects.Call(h, function, cloned(args)) })
+}
+
+// inTransaction runs a built-in function for a query that runs. What the function opens or locks ends with the transaction.
+func (f *functions) inTransaction(call func(*functionHost) (types.Value, error)) (v types.Value, err error) {
 	err = f.client.Amid(func(ctx context.Context) error {
 		h, leave, err := (*Session)(f).enterFunction(ctx, true)
 		if err != nil {
 			return err
 		}
 		defer leave()
-		h.Session.inBlock() // descriptors end with a transaction
-		v, err = f.calls.objects.Call(h, function, cloned(args))
+		h.Session.inBlock()
+		v, err = call(h)
 		return err
 	})
 	return v, err

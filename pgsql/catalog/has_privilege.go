@@ -63,8 +63,10 @@ func askedColumn(r *Relation, name string) (int16, error) {
 			return column.Num, nil
 		}
 	}
-	if system := []string{"ctid", "xmin", "cmin", "xmax", "cmax", "tableoid"}; slices.Contains(system, name) || n < 0 && -n <= len(system) {
-		return -1, nil
+	if num := SystemColumnNum(name); num != 0 {
+		return num, nil
+	} else if n < 0 && -n <= len(systemColumns) {
+		return int16(n), nil
 	}
 	if bad != nil {
 		return 0, pgerr.New(pgerr.UndefinedColumn, `column "%s" of relation "%s" does not exist`, name, r.Name)

@@ -95,7 +95,7 @@ func SequenceOperations(r *Relation) []Op {
 	return w.ops
 }
 
-// dropStatistics forgets the values of columns that are gone, or of another type.
+// dropStatistics forgets the values of columns that are gone, or of another type, and of the expressions of indexes that are gone.
 func (e *Edit) dropStatistics(w *opWriter) {
 	for _, oid := range sortedKeys(e.relations) {
 		was, is := e.base.relations.get(oid), cmp.Or(e.relations[oid], &Relation{})
@@ -105,6 +105,14 @@ func (e *Edit) dropStatistics(w *opWriter) {
 		for _, c := range was.LiveColumns() {
 			if now := is.ColumnByNum(c.Num); now == nil || now.Dropped || now.Type != c.Type || now.Collation != c.Collation {
 				w.add(dropStatisticSQL, []types.Value{number(oid), number(c.Num)})
+			}
+		}
+		for _, i := range was.Indexes {
+			stays := slices.ContainsFunc(is.Indexes, func(now *Index) bool { return now.OID == i.OID })
+			for n, key := range i.Columns {
+				if !stays && key.Num == 0 {
+					w.add(dropStatisticSQL, []types.Value{number(i.OID), number(n + 1)})
+				}
 			}
 		}
 	}

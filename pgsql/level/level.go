@@ -39,6 +39,8 @@ const (
 	// RoleRules: each membership has its own options INHERIT and SET, and CREATEROLE reaches only the roles that its holder administers.
 	// Roles belong to the cluster, so the level of the first database decides.
 	RoleRules = V18
+	// KeptStatistics: a table with autovacuum_enabled = false is analyzed only by ANALYZE, so restored statistics stay.
+	KeptStatistics = V18
 	// InfiniteResults: the difference to an infinite timestamp, and an interval times infinity, are infinite intervals and no errors.
 	InfiniteResults = V18
 	// Inheritance: a partition shares the identity columns of its table, a child has its own expression for a generated column, and a

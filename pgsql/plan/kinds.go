@@ -85,6 +85,7 @@ func allKinds() []kind {
 		planned(planner.truncate),
 		planned(planner.recompute),
 		planned(planner.upkeep),
+		planned(planner.restoreStats),
 		unlessCompleted(changesAs(alterTableTag, (*ddl.Planner).AlterTable)),
 		changesAs(func(s *ast.AlterTableMoveAllStmt) string { return "ALTER " + objectWord(s.Object) }, (*ddl.Planner).MoveAll),
 		unlessScripted("ALTER EXTENSION", changesAs(setSchemaTag, (*ddl.Planner).SetSchema)),
@@ -263,6 +264,13 @@ func (a planner) recompute(s *ast.RecomputeStmt) *Statement {
 func (a planner) upkeep(s *ast.UpkeepStmt) *Statement {
 	st := a.schemaChange(ddl.New(a.analyzer).Upkeep(s))
 	st.Tag = "VACUUM"
+	return st
+}
+
+// restoreStats plans a change of statistics, whose privileges the session has checked.
+func (a planner) restoreStats(s *ast.RestoreStatsStmt) *Statement {
+	st := a.schemaChange(ddl.New(a.analyzer).RestoreStats(s))
+	st.Tag = "ANALYZE"
 	return st
 }
 

@@ -73,6 +73,9 @@ func RangeElem(oid OID) OID {
 	return rangeTypeOf(oid).elem
 }
 
+// RangeTypeOf returns the type of the ranges of a multirange, a type of ranges itself, or 0.
+func RangeTypeOf(oid OID) OID { return rangeTypeOf(oid).oid }
+
 // RangeOf returns the type of ranges over elem, or 0.
 func RangeOf(elem OID) OID {
 	return builtinRange(func(t *rangeType) bool { return t.elem == elem }).oid

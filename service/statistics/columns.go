@@ -2,6 +2,7 @@ package statistics
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -22,8 +23,11 @@ const (
 
 	insertColumn = "INSERT INTO pg_statistic VALUES (NULL, ?1, ?2, 0, ?3, ?4, ?5, iif(?6 ISNULL, 0, 1), iif(?8 ISNULL, 0, 2), iif(?9 ISNULL, 0, 3)," +
 		" 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, ?7, NULL, ?9, NULL, NULL, CAST(?6 AS TEXT), CAST(?8 AS TEXT), NULL, NULL, NULL)"
-	selectColumns = "SELECT reltuples, staattnum, stanullfrac, stawidth, stadistinct, stavalues1, stanumbers1, stavalues2, stanumbers3, starelid" +
-		" FROM pg_statistic CROSS JOIN pg_class WHERE oid = starelid AND starelid IN (SELECT value FROM json_each(?1))"
+	selectRows    = "SELECT oid, reltuples FROM pg_class WHERE oid IN (SELECT value FROM json_each(?1))"
+	selectColumns = "SELECT starelid, staattnum, stanullfrac, stawidth, stadistinct, stavalues1, stanumbers1, stavalues2, stanumbers3" +
+		" FROM pg_statistic WHERE NOT stainherit AND starelid IN (SELECT value FROM json_each(?1))"
+
+	rowsMax = 1e15 // that a table is believed to have
 )
 
 // each gives the rows of a query to take.
@@ -132,29 +136,43 @@ func load(conn *sqlite.Conn, cat *catalog.Catalog, tables []*catalog.Relation, c
 	for i, r := range tables {
 		all[r.OID], oids[i] = &distribution.Table{Columns: map[int16]*distribution.Column{}}, int64(r.OID)
 	}
+	if err := each(conn, selectRows, jsonArray(oids), func(column func(int) types.Value) {
+		all[uint32(column(0).Int64())].Rows = within(column(1), 0, rowsMax)
+	}); err != nil {
+		return nil, err
+	}
 	return all, each(conn, selectColumns, jsonArray(oids), func(column func(int) types.Value) {
-		table := cat.RelationByOID(uint32(column(9).Int64()))
+		table := cat.RelationByOID(uint32(column(0).Int64()))
 		t := all[table.OID]
 		of := table.ColumnByNum(int16(column(1).Int64()))
-		if t.Rows = column(0).Float8(); of == nil {
+		if of == nil {
 			return
 		}
+		distinct := within(column(4), -1, rowsMax)
 		c := &distribution.Column{
-			Type: of.Type, Order: cat.Order(of.Type, of.Collation), Nulls: column(2).Float8(), Width: int(column(3).Int64()), Distinct: max(column(4).Float8(), -t.Rows*column(4).Float8()),
+			Type: of.Type, Order: cat.Order(of.Type, of.Collation), Nulls: within(column(2), 0, 1), Width: int(max(column(3).Int64(), 0)), Distinct: max(distinct, -t.Rows*distinct),
 		}
 		if !coarse {
 			c.Common, c.Bounds = elementsOf(column(5)), elementsOf(column(7))
 			for _, v := range elementsOf(column(6)) {
-				c.Frequencies = append(c.Frequencies, v.Float8())
+				c.Frequencies = append(c.Frequencies, within(v, 0, 1))
 			}
 		}
 		for _, v := range elementsOf(column(8)) {
-			c.Correlation = v.Float8()
+			c.Correlation = within(v, -1, 1)
 		}
 		if parseAll(c.Type, c.Common, env) == nil && parseAll(c.Type, c.Bounds, env) == nil {
 			t.Columns[of.Num] = c
 		}
 	})
+}
+
+// within returns a stored number as far as it makes sense: restored statistics may have any.
+func within(v types.Value, least, most float64) float64 {
+	if math.IsNaN(v.Float8()) {
+		return 0
+	}
+	return min(max(v.Float8(), least), most)
 }
 
 func parseAll(oid types.OID, texts []types.Value, env *types.Env) (err error) {

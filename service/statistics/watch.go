@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
@@ -48,7 +50,7 @@ func (w *Watcher) Look(ctx context.Context, cat *catalog.Catalog) {
 	w.takeOver(ctx, cat)
 	tables, changed, large := map[uint32]*watched{}, []counted{}, false
 	for _, r := range cat.Relations() {
-		if !has(r) || r.IsTemporary() {
+		if !isWatched(cat, r) {
 			continue
 		}
 		t := cmp.Or(w.tables[r.OID], &watched{})
@@ -71,11 +73,18 @@ func (w *Watcher) Look(ctx context.Context, cat *catalog.Catalog) {
 	w.tables, w.next = tables, time.Now().Add(max(restMin, roundFactor*time.Since(began)))
 }
 
+// isWatched tells whether a table is analyzed without being asked for.
+func isWatched(cat *catalog.Catalog, r *catalog.Relation) bool {
+	const option = "autovacuum_enabled"
+	off := !r.Says(option) && slices.ContainsFunc(r.Options, func(item string) bool { return strings.HasPrefix(item, option+"=") })
+	return has(r) && !r.IsTemporary() && !(off && cat.Level.Has(level.KeptStatistics))
+}
+
 // takeOver lets what an earlier leader has recorded of the tables that are not watched yet stand until this node sees them written.
 func (w *Watcher) takeOver(ctx context.Context, cat *catalog.Catalog) {
 	var others []uint32
 	for _, r := range cat.Relations() {
-		if has(r) && !r.IsTemporary() && w.tables[r.OID] == nil {
+		if isWatched(cat, r) && w.tables[r.OID] == nil {
 			others = append(others, r.OID)
 		}
 	}
@@ -84,7 +93,9 @@ func (w *Watcher) takeOver(ctx context.Context, cat *catalog.Catalog) {
 		w.tables = map[uint32]*watched{}
 	}
 	for oid, t := range known { // in any order: it fills a map
-		w.tables[oid] = &watched{now: counted{table: cat.RelationByOID(oid), rows: int64(t.Rows)}, at: w.Store.Analyzed()}
+		if len(t.Columns) > 0 { // else its rows were only counted
+			w.tables[oid] = &watched{now: counted{table: cat.RelationByOID(oid), rows: int64(t.Rows)}, at: w.Store.Analyzed()}
+		}
 	}
 }
 

@@ -1,5 +1,7 @@
 package ast
 
+import "polyreme/pgsql/types"
+
 // TransactionKind is a transaction command.
 type TransactionKind uint8
 
@@ -239,6 +241,21 @@ type UpkeepStmt struct {
 	NoChildren bool     // the same for relhassubclass
 }
 
+// RestoreStatsStmt has no syntax. pg_restore_relation_stats and its kin run it, after they have checked its values.
+type RestoreStatsStmt struct {
+	Relation  uint32
+	Column    int16 // whose row in pg_statistic is set; 0 for the relation's row in pg_class
+	Inherited bool
+	Clears    bool // the row in pg_statistic is deleted
+	Values    []CatalogValue
+}
+
+// CatalogValue is a value for a column of a system catalog.
+type CatalogValue struct {
+	Column string
+	Value  types.Value
+}
+
 // ClusterStmt is CLUSTER.
 type ClusterStmt struct {
 	Rel     *RangeVar // nil: all
@@ -281,6 +298,7 @@ func (*NotifyStmt) stmt()         {}
 func (*ReindexStmt) stmt()        {}
 func (*RecomputeStmt) stmt()      {}
 func (*UpkeepStmt) stmt()         {}
+func (*RestoreStatsStmt) stmt()   {}
 func (*ClusterStmt) stmt()        {}
 func (*CheckPointStmt) stmt()     {}
 func (*ConstraintsSetStmt) stmt() {}

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"slices"
@@ -51,7 +52,7 @@ func (p *planner) statistics(table *catalog.Relation) *distribution.Table {
 // sizeOf returns how many rows a table has, and how many bytes each.
 func (p *planner) sizeOf(table *catalog.Relation) (rows, width float64) {
 	if t := p.statistics(table); t != nil {
-		return max(t.Rows, 1), float64(t.Width())
+		return max(t.Rows, 1), float64(cmp.Or(t.Width(), unknownWidth))
 	}
 	return unknownRows, unknownWidth
 }
