@@ -21,7 +21,7 @@ func allKinds() []kind {
 	return []kind{
 		planned(planner.selectStatement),
 		writes[*ast.InsertStmt]("INSERT 0"),
-		writes[*ast.UpdateStmt]("UPDATE"),
+		planned(planner.update),
 		writes[*ast.DeleteStmt]("DELETE"),
 		planned(planner.merge),
 		planned(planner.copyStatement),
