@@ -63,6 +63,10 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return f.identifyObject(function, args)
 	case "pg_get_object_address":
 		return f.objectAddress(args)
+	case "pg_get_acl":
+		return f.inTransaction(func(h *functionHost) (types.Value, error) { return h.storedACL(cloned(args)) })
+	case "has_largeobject_privilege_id", "has_largeobject_privilege_id_id", "has_largeobject_privilege_name_id":
+		return f.inTransaction(func(h *functionHost) (types.Value, error) { return h.hasLargeObjectPrivilege(cloned(args)) })
 	case "pg_trigger_depth":
 		return types.IntValue(int64(f.calls.triggers)), nil
 	case "polyreme_version":

@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/quote"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
@@ -31,6 +32,7 @@ func registerPrivileges(r *registry) {
 			return privilege("row_security", []string{"name"}, false)(e, []types.Value{a[0], {}})
 		})
 	}
+	registerCalled(r, effect.Calls, "pg_get_acl", "has_largeobject_privilege_id", "has_largeobject_privilege_id_id", "has_largeobject_privilege_name_id")
 	for _, form := range []string{"name", "name_name", "id_name"} {
 		r.scalar("has_parameter_privilege_"+form, privilege("parameter", strings.Split(form, "_"), false))
 	}

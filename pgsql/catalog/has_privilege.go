@@ -38,7 +38,7 @@ func (f *Functions) HasPrivilege(what string, role, object uint32, name, privile
 			return false, false, err
 		}
 	}
-	wanted, err := wantedRights(of.kind.All(c.Level), privileges)
+	wanted, err := WantedRights(of.kind.All(c.Level), privileges)
 	switch o := c.Object(of.class, object); {
 	case err != nil || o == nil:
 		return false, false, err
@@ -74,7 +74,8 @@ func askedColumn(r *Relation, name string) (int16, error) {
 	return 0, nil
 }
 
-func wantedRights(all acl.Rights, privileges string) (wanted acl.Rights, err error) {
+// WantedRights reads the list of privileges that a has_*_privilege function is asked for. The object can have all.
+func WantedRights(all acl.Rights, privileges string) (wanted acl.Rights, err error) {
 	for word := range strings.SplitSeq(privileges, ",") {
 		name, option := strings.CutSuffix(privilegeWord(word), " WITH GRANT OPTION")
 		one := acl.Named(name) & all
