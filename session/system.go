@@ -95,6 +95,17 @@ func (h *functionHost) NewOID() (uint32, error) {
 // Role implements largeobject.Host.
 func (h *functionHost) Role() uint32 { return h.client.Settings().Identity().Current }
 
+// DefaultACL implements largeobject.Host.
+func (h *functionHost) DefaultACL() acl.List {
+	cat, me := h.authority()
+	for _, d := range cat.Defaults {
+		if d.Role == me && d.Kind == acl.LargeObject {
+			return d.List
+		}
+	}
+	return nil
+}
+
 // May implements largeobject.Host.
 func (h *functionHost) May(owner uint32, list acl.List, all acl.Rights) bool {
 	cat, me := h.Session.authority()

@@ -233,7 +233,9 @@ func (c *Catalog) identifyCast(id *Identity, oid uint32) {
 }
 
 // defaultWords are what default privileges are on.
-var defaultWords = map[acl.Kind]string{acl.Table: "tables", acl.Sequence: "sequences", acl.Function: "functions", acl.Type: "types", acl.Schema: "schemas"}
+var defaultWords = map[acl.Kind]string{
+	acl.Table: "tables", acl.Sequence: "sequences", acl.Function: "functions", acl.Type: "types", acl.Schema: "schemas", acl.LargeObject: "large objects",
+}
 
 func (d *DefaultACL) letter() string { return strings.Replace(string(d.Kind), "s", "S", 1) }
 

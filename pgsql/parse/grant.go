@@ -318,6 +318,11 @@ func (p *parser) alterDefaultPrivileges() ast.Stmt {
 		a.Object = ast.ObjectType_
 	case kwSchemas:
 		a.Object = ast.ObjectSchema
+	case kwLarge:
+		if p.advance(); p.tok.str != "objects" {
+			p.syntaxError()
+		}
+		a.Object = ast.ObjectLargeObject
 	default:
 		p.syntaxError()
 	}

@@ -23,6 +23,8 @@ type Host interface {
 	SystemOnce(sql string) ([][]types.Value, error)
 	NewOID() (uint32, error)
 	Role() uint32 // the current one
+	// DefaultACL returns the privileges that its new objects get, or nil for the usual ones.
+	DefaultACL() acl.List
 	// May tells whether it has all of some privileges on an object; for none, whether it owns it.
 	May(owner uint32, list acl.List, all acl.Rights) bool
 }

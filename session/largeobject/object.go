@@ -22,7 +22,7 @@ type object struct {
 }
 
 func create(h Host, oid types.Value, data []byte) (types.Value, error) {
-	sql, wanted := "INSERT INTO pg_catalog.pg_largeobject_metadata VALUES ($1, $2)", oid.Int64() != 0
+	sql, wanted := "INSERT INTO pg_catalog.pg_largeobject_metadata VALUES ($1, $2, $3)", oid.Int64() != 0
 	if !wanted {
 		sql += " ON CONFLICT DO NOTHING" // a dump may have brought one with the number
 	}
@@ -34,7 +34,7 @@ func create(h Host, oid types.Value, data []byte) (types.Value, error) {
 			}
 			oid = types.IntValue(int64(n))
 		}
-		if rows, err := h.System(sql+" RETURNING oid", oid, types.IntValue(int64(h.Role()))); err != nil {
+		if rows, err := h.System(sql+" RETURNING oid", oid, types.IntValue(int64(h.Role())), types.ACLValue(h.DefaultACL())); err != nil {
 			return oid, err
 		} else if len(rows) > 0 {
 			return oid, object{h, oid}.write(0, data)

@@ -259,8 +259,10 @@ func (p Planner) stripped(list acl.List, owner, role uint32) acl.List {
 // AlterDefaults plans ALTER DEFAULT PRIVILEGES.
 func (p Planner) AlterDefaults(s *ast.AlterDefaultPrivilegesStmt) *ddl.Change {
 	g, kind, roles := p.granting(s.Action), grantable[s.Action.Object].kind, s.Roles
-	if kind == acl.Schema && s.Schemas != nil {
-		p.failf(-1, invalidGrant, "cannot use IN SCHEMA clause when using GRANT/REVOKE ON SCHEMAS")
+	if (kind == acl.Schema || kind == acl.LargeObject) && s.Schemas != nil {
+		p.failf(-1, invalidGrant, "cannot use IN SCHEMA clause when using GRANT/REVOKE ON %sS", strings.ToUpper(grantable[s.Action.Object].word))
+	} else if kind == acl.LargeObject {
+		p.names.NeedLevel(level.Catalogs, -1, "default privileges on large objects are", "Grant them on each object.")
 	}
 	if roles == nil {
 		roles = []ast.RoleSpec{{Kind: ast.RoleCurrentUser}}
