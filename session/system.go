@@ -92,6 +92,9 @@ func (h *functionHost) NewOID() (uint32, error) {
 	return oids.Next, err
 }
 
+// CheckWritable implements largeobject.Host.
+func (h *functionHost) CheckWritable(command string) error { return h.client.CheckWritable(command) }
+
 // Role implements largeobject.Host.
 func (h *functionHost) Role() uint32 { return h.client.Settings().Identity().Current }
 

@@ -22,6 +22,8 @@ type Host interface {
 	// SystemOnce is System for a statement that will not come again.
 	SystemOnce(sql string) ([][]types.Value, error)
 	NewOID() (uint32, error)
+	// CheckWritable refuses a command in a transaction that is read-only.
+	CheckWritable(command string) error
 	Role() uint32 // the current one
 	// DefaultACL returns the privileges that its new objects get, or nil for the usual ones.
 	DefaultACL() acl.List
@@ -48,6 +50,11 @@ type descriptor struct {
 
 // Call runs the function with PostgreSQL's prosrc name.
 func (all *Descriptors) Call(h Host, function string, a []types.Value) (types.Value, error) {
+	if command := writingCommand(function, a); command != "" {
+		if err := h.CheckWritable(command); err != nil {
+			return types.Value{}, err
+		}
+	}
 	o := object{h, a[0]}
 	switch function {
 	case "be_lo_creat":
@@ -81,6 +88,19 @@ func (all *Descriptors) Call(h Host, function string, a []types.Value) (types.Va
 		return types.IntValue(0), nil
 	}
 	return (*all)[n].call(h, function, a)
+}
+
+// writingCommand returns what messages call a call that writes, or may be followed by writes. It returns "" for other calls.
+func writingCommand(function string, a []types.Value) string {
+	switch name := strings.TrimPrefix(function, "be_"); name {
+	case "lo_creat", "lo_create", "lo_from_bytea", "lo_put", "lo_truncate", "lo_truncate64", "lo_unlink", "lowrite":
+		return name + "()"
+	case "lo_open":
+		if a[1].Int64()&invWrite != 0 {
+			return "lo_open(INV_WRITE)"
+		}
+	}
+	return ""
 }
 
 func (all *Descriptors) open(o object, mode int64) (types.Value, error) {
