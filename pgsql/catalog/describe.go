@@ -105,7 +105,7 @@ func (p *Printer) visibleName(id Identity) string {
 func (p *Printer) describeRelation(r *Relation, column int16) string {
 	text := r.Word() + " " + p.Catalog.RelationName(r, p.Path)
 	if column != 0 {
-		return "column " + r.ColumnByNum(column).Name + " of " + text
+		return "column " + r.ColumnName(column) + " of " + text
 	}
 	return text
 }

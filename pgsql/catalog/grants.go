@@ -26,7 +26,7 @@ func (g *grant) object(c *Catalog, oid uint32) *Object {
 	if o == nil || g.sub == 0 {
 		return o
 	}
-	if column := c.RelationByOID(oid).ColumnByNum(g.sub); column == nil || column.Dropped {
+	if c.RelationByOID(oid).ColumnName(g.sub) == "" {
 		return nil
 	}
 	return o.Column(g.sub)

@@ -146,7 +146,7 @@ func (e *Edit) raiseGrants() {
 		}
 		e.grants[oid] = nil
 		for _, g := range grants {
-			if is := system18()[oid]; is != nil && g.sub != 0 {
+			if is := system18()[oid]; is != nil && g.sub > 0 {
 				column := is.Column(e.base.RelationByOID(oid).ColumnByNum(g.sub).Name)
 				if column == nil {
 					continue

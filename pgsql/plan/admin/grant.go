@@ -14,6 +14,7 @@ import (
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 )
 
 const (
@@ -165,16 +166,24 @@ func (g granting) onRelation(r *catalog.Relation) {
 		g.failf(-1, invalidGrant, "invalid privilege type USAGE for table")
 	}
 	g.on(o, g.rights)
-	for _, c := range r.Columns {
-		if !g.s.Grant && g.ddl.Edit.ACL(o.Column(c.Num)) != nil {
-			g.on(o.Column(c.Num), g.rights)
+	for _, num := range r.ColumnNums() {
+		if !g.s.Grant && g.ddl.Edit.ACL(o.Column(num)) != nil {
+			g.on(o.Column(num), g.rights)
 		}
 	}
 	for _, one := range g.s.Privileges {
 		for _, name := range one.Columns {
-			g.on(o.Column(g.names.TargetColumn(r, &ast.ResTarget{At: ast.NoPos, Name: name}).Num), g.right(one.Name, acl.Column.All(g.names.Catalog.Level), "column"))
+			g.on(o.Column(g.columnNum(r, name)), g.right(one.Name, acl.Column.All(g.names.Catalog.Level), "column"))
 		}
 	}
+}
+
+// columnNum finds a column that the statement names. The nodes of the last release know no privileges on system columns.
+func (g granting) columnNum(r *catalog.Relation, name string) int16 {
+	if num := catalog.SystemColumnNum(name); r.ColumnName(num) != "" && g.names.Options.Format.Has(raftlog.LaterDialect) {
+		return num
+	}
+	return g.names.TargetColumn(r, &ast.ResTarget{At: ast.NoPos, Name: name}).Num
 }
 
 // on changes the privileges on an object, as far as the current role has their grant options.
@@ -186,7 +195,7 @@ func (g granting) on(o *catalog.Object, rights acl.Rights) {
 	known, name := list, `"`+o.Name+`"`
 	if o.Sub != 0 {
 		r := g.names.Catalog.RelationByOID(o.OID)
-		known, name = list.With(g.ddl.Edit.ACL(r.Object())...), fmt.Sprintf(`column "%s" of relation %s`, r.ColumnByNum(o.Sub).Name, name)
+		known, name = list.With(g.ddl.Edit.ACL(r.Object())...), fmt.Sprintf(`column "%s" of relation %s`, r.ColumnName(o.Sub), name)
 	}
 	grantor, given := g.grantor(known, o.Owner, wanted)
 	code, verb := notRevoked, "could be revoked"

@@ -361,7 +361,7 @@ func (a *Analyzer) systemColumn(s *Scope, r *tree.Entry, name string, pos int) t
 		return nil
 	}
 	a.checkSystemColumn(s.clause, name, pos)
-	r.Access.Need(acl.Select, tree.WholeTable)
+	r.Access.Need(acl.Select, catalog.SystemColumnNum(name))
 	switch name {
 	case "tableoid":
 		return tree.TableOID(r, pos)

@@ -18,9 +18,6 @@ type Access struct {
 	Needs    map[acl.Rights][]int16 // each privilege, on which columns; on none is on any
 }
 
-// WholeTable is a column on which nobody has privileges, as all of the system's.
-const WholeTable = -1
-
 // Need notes a privilege.
 func (a *Access) Need(right acl.Rights, columns ...int16) {
 	if a == nil {
