@@ -19,6 +19,9 @@ func (p Planner) AuthorizeChange(change *ddl.Change) {
 	}
 	next := change.Catalog
 	for _, oid := range change.Changed {
+		p.useNewTypes(relationExpressions(p.names.Catalog.RelationByOID(oid)), relationExpressions(next.RelationByOID(oid)))
+		p.useNewTypes(typeExpressions(p.names.Catalog.TypeByOID(types.OID(oid))), typeExpressions(next.TypeByOID(types.OID(oid))))
+		p.useNewTypes(functionExpressions(p.names.Catalog.Function(oid)), functionExpressions(next.Function(oid)))
 		was, is := p.names.Catalog.Owned(oid), next.Owned(oid)
 		if is == nil {
 			continue
