@@ -2,11 +2,13 @@ package builtin
 
 import (
 	"slices"
+	"strings"
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 )
 
 // registerACL implements the functions on lists of privileges.
@@ -48,12 +50,21 @@ func aclItem(stored types.Value) acl.Item {
 	return item
 }
 
-// makeACLItem takes a grantee, a grantor, a privilege and whether that can be granted.
-func makeACLItem(_ *Env, a []types.Value) (types.Value, error) {
-	item := acl.Item{Grantee: uint32(a[0].Int64()), Grantor: uint32(a[1].Int64()), Rights: acl.Named(string(a[2].Bytes))}
-	if item.Rights == 0 {
-		return types.Value{}, pgerr.New(pgerr.InvalidParameterValue, "unrecognized privilege type: \"%s\"", a[2].Bytes)
-	} else if a[3].Bool() {
+// makeACLItem takes a grantee, a grantor, a list of privileges and whether these can be granted.
+func makeACLItem(e *Env, a []types.Value) (types.Value, error) {
+	item, names := acl.Item{Grantee: uint32(a[0].Int64()), Grantor: uint32(a[1].Int64())}, slices.Values([]string{string(a[2].Bytes)})
+	if e.Format.Has(raftlog.LaterDialect) {
+		names = strings.SplitSeq(string(a[2].Bytes), ",")
+	}
+	for name := range names {
+		if e.Format.Has(raftlog.LaterDialect) {
+			name = strings.TrimSpace(name)
+		}
+		if item.Rights |= acl.Named(name); acl.Named(name) == 0 {
+			return types.Value{}, pgerr.New(pgerr.InvalidParameterValue, "unrecognized privilege type: \"%s\"", name)
+		}
+	}
+	if a[3].Bool() {
 		item.Rights |= item.Rights.Options()
 	}
 	return types.TextValue(item.Stored()), nil

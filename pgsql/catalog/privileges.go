@@ -140,7 +140,7 @@ var reserved = regexp.MustCompile(`^(lo_(im|ex)port|_pg_(foreign|user).*|pg_(aut
 // Some of these are for pg_monitor, and some for pg_read_all_stats.
 var (
 	ofMonitors   = regexp.MustCompile(`^pg_ls_\w+dir$`)
-	ofStatistics = regexp.MustCompile(`^pg_(get_)?(shmem_allocations|backend_memory_contexts)$`)
+	ofStatistics = regexp.MustCompile(`^pg_(get_)?(shmem_allocations(_numa)?|backend_memory_contexts|aios)$`)
 )
 
 // ACL returns the privileges on an object.
@@ -154,7 +154,7 @@ func (c *Catalog) ACL(o *Object) acl.List {
 	list, all := o.Kind.Default(c.Level, o.Owner), acl.Item{Grantor: o.Owner}
 	switch {
 	case o.OID >= FirstUserOID:
-	case o.Kind == acl.Function && ofMonitors.MatchString(o.Name):
+	case o.Kind == acl.Function && (ofMonitors.MatchString(o.Name) || o.Name == "pg_current_logfile" && c.Level.Has(level.Catalogs)):
 		return list[1:].With(acl.Item{Grantee: MonitorRole, Grantor: o.Owner, Rights: acl.Execute})
 	case o.Kind == acl.Function && ofStatistics.MatchString(o.Name):
 		return list[1:].With(acl.Item{Grantee: ReadAllStatsRole, Grantor: o.Owner, Rights: acl.Execute})
@@ -207,7 +207,7 @@ func (c *Catalog) MayMaintain(role uint32, o *Object) bool {
 	if o.Kind == acl.Table && c.Level.Has(level.Maintain) {
 		return c.Rights(role, o)&acl.Maintain != 0
 	}
-	return c.ActsAs(role, o.Owner)
+	return c.ActsAs(role, o.Owner) || o.Kind == acl.Schema && c.Level.Has(level.Maintain) && slices.Contains(c.Inherited(role), maintainRole)
 }
 
 // May tells whether a role has one of some privileges on a relation, or on each of some columns; of none

@@ -123,6 +123,9 @@ func (p Planner) authorizeDrop(s *ast.DropStmt) {
 	}
 	own := func(n namedObject) {
 		if o := p.findObject(n); o != nil && (o.Schema == 0 || !p.names.Catalog.ActsAs(p.names.Role().OID, p.names.Catalog.SchemaByOID(o.Schema).Owner)) {
+			if s.Object == ast.ObjectAggregate {
+				o.Word = "aggregate"
+			}
 			p.own(o)
 		}
 	}

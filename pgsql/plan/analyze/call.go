@@ -4,7 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
@@ -265,6 +267,7 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 
 func (a *Analyzer) checkFunction(fn *builtin.Function, name string, pos int) {
 	if !fn.Implemented() {
+		a.names.Require(acl.Execute, catalog.PgProcOID, uint32(fn.OID))
 		a.fail(pos, pgerr.Unsupported("function %s is not supported", fn.Signature()))
 	} else if fn.AwaitsUpgrade(a.names.Options.Format) {
 		a.fail(pos, pgerr.Unsupported("function %s is not supported during an upgrade", fn.Signature()).WithHint("Finish the upgrade of all nodes first."))

@@ -74,6 +74,9 @@ func (l *Names) Lacks(one acl.Rights, class, oid uint32) *pgerr.Error {
 		return nil
 	}
 	if o := l.Catalog.Object(class, oid); o != nil && l.Catalog.Rights(l.Options.Role, o)&one == 0 {
+		if f := l.Catalog.Function(oid); class == catalog.PgProcOID && f != nil && f.Aggregation != nil {
+			o.Word = "aggregate"
+		}
 		return o.Denied()
 	}
 	return nil
