@@ -184,7 +184,7 @@ func (n *Node) spend(ctx context.Context, t trust.Token) error {
 // setPassword gives the first superuser one, where nobody could get in otherwise, and says how to connect.
 func (n *Node) setPassword(ctx context.Context) {
 	secret, user := cmp.Or(n.config.Password, rand.Text()), ""
-	verifier := password.SCRAM(secret, rand.Text())
+	verifier := password.SCRAM(secret, rand.Text(), password.Iterations)
 	set := func(s *catalog.Shared) (lacks bool) {
 		r := s.RoleByOID(catalog.BootstrapUserOID)
 		lacks = s.Setting(settings.HBA) == "" && !slices.ContainsFunc(s.Roles, func(r catalog.Role) bool { return r.Superuser && r.Password != "" })

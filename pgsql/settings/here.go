@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"polyreme/pgsql/auth/password"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 	"polyreme/pgsql/types/charset"
@@ -159,7 +160,7 @@ var here = map[string][]change{
 	slotBytes:                             {starts("10240")},
 	"createrole_self_grant":               {checked(checkSelfGrant)},
 	"event_triggers":                      {only("on")},
-	"scram_iterations":                    {only("4096")},
+	"scram_iterations":                    {func(p *Parameter) { p.Max = password.IterationsMax }},
 	"hash_mem_multiplier":                 {kept(func(s *State, value string) { s.HashFactor, _ = strconv.ParseFloat(value, 64) })},
 	"idle_in_transaction_session_timeout": {limit(func(s *State) *time.Duration { return &s.IdleInTransaction })},
 	"idle_session_timeout":                {limit(func(s *State) *time.Duration { return &s.IdleTimeout })},

@@ -16,9 +16,12 @@ import (
 )
 
 const (
-	iterations    = 4096
-	iterationsMax = 1 << 20 // a client could have the server compute for hours
-	saltBytes     = 16
+	// Iterations is the default of scram_iterations.
+	Iterations = 4096
+	// IterationsMax is the most that this server computes: a client could keep it busy for hours.
+	IterationsMax = 1 << 20
+
+	saltBytes = 16
 )
 
 var (
@@ -27,7 +30,7 @@ var (
 )
 
 // SCRAM makes the verifier of a password, with a salt from a random seed.
-func SCRAM(password, seed string) string {
+func SCRAM(password, seed string, iterations int) string {
 	salt := sha256.Sum256([]byte(seed))
 	return format(derive(prepare(password), scram.KeyFactors{Salt: string(salt[:saltBytes]), Iters: iterations}))
 }
@@ -35,7 +38,7 @@ func SCRAM(password, seed string) string {
 // Mock makes one that no password fits, the same for the same seed.
 func Mock(seed string) string {
 	salt, key := sha256.Sum256([]byte(seed)), make([]byte, sha256.Size)
-	return format(scram.StoredCredentials{KeyFactors: scram.KeyFactors{Salt: string(salt[:saltBytes]), Iters: iterations}, StoredKey: key, ServerKey: key})
+	return format(scram.StoredCredentials{KeyFactors: scram.KeyFactors{Salt: string(salt[:saltBytes]), Iters: Iterations}, StoredKey: key, ServerKey: key})
 }
 
 func derive(prepared string, factors scram.KeyFactors) scram.StoredCredentials {
@@ -73,7 +76,7 @@ func IsMD5(text string) bool { return md5Text.MatchString(text) }
 func Fits(verifier, user, password string) bool {
 	if c, ok := Credentials(verifier); ok {
 		fits := func(prepared string) bool { return hmac.Equal(derive(prepared, c.KeyFactors).StoredKey, c.StoredKey) }
-		return c.Iters <= iterationsMax && slices.ContainsFunc(slices.Compact([]string{prepare(password), prepareStrictly(password)}), fits)
+		return c.Iters <= IterationsMax && slices.ContainsFunc(slices.Compact([]string{prepare(password), prepareStrictly(password)}), fits)
 	}
 	return hmac.Equal([]byte(MD5(password, user)), []byte(verifier))
 }

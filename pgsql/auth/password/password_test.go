@@ -35,7 +35,7 @@ func TestVerifiersOfEarlierReleases(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		stored, err := client.GetStoredCredentialsWithError(scram.KeyFactors{Salt: "salt", Iters: iterations})
+		stored, err := client.GetStoredCredentialsWithError(scram.KeyFactors{Salt: "salt", Iters: Iterations})
 		if verifier := format(stored); err != nil || !Fits(verifier, "u", password) || Fits(verifier, "u", password+"x") {
 			t.Errorf("%+q does not fit its verifier alone: %v", password, err)
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"polyreme/pgsql/auth/password"
@@ -113,12 +114,38 @@ func (p Planner) verifier(user, text string) string {
 	case text == "" || password.Fits(text, user, ""):
 		p.names.Notice(pgerr.SuccessfulCompletion, "empty string is not a valid password, clearing password")
 		return ""
-	case ready || password.IsMD5(text):
+	case ready && len(text) > verifierBytesMax && p.names.Catalog.Level.Has(level.Passwords):
+		p.fail(-1, pgerr.New(pgerr.ProgramLimitExceeded, "encrypted password is too long").WithDetail("Encrypted passwords must be no longer than %d bytes.", verifierBytesMax))
+	case ready:
+		return text
+	case password.IsMD5(text):
+		p.warnOfMD5()
 		return text
 	case p.names.Options.MD5:
+		p.warnOfMD5()
 		return password.MD5(text, user)
 	}
-	return password.SCRAM(text, p.names.Options.Random())
+	iterations, _ := strconv.Atoi(p.passwordSetting("scram_iterations"))
+	return password.SCRAM(text, p.names.Options.Random(), cmp.Or(iterations, password.Iterations))
+}
+
+const verifierBytesMax = 512
+
+// passwordSetting returns the value of a parameter that only level 18 has, or "".
+func (p Planner) passwordSetting(name string) string {
+	if p.names.Options.Setting == nil || !p.names.Catalog.Level.Has(level.Passwords) {
+		return ""
+	}
+	value, _ := p.names.Options.Setting(name) // a transaction that began at level 15 has none
+	return value
+}
+
+func (p Planner) warnOfMD5() {
+	if p.passwordSetting("md5_password_warnings") == "on" {
+		p.names.Warning("01P01", "setting an MD5-encrypted password") // deprecated_feature
+		p.names.Detail("MD5 password support is deprecated and will be removed in a future release of PostgreSQL.")
+		p.names.Hint("Refer to the PostgreSQL documentation for details about migrating to another password type.")
+	}
 }
 
 // AlterRole plans ALTER ROLE with attributes, and ALTER GROUP.
