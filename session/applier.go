@@ -41,14 +41,14 @@ const applierStatementsMax = 4096
 // openApplier is subscription.Config.Open.
 func (m *Manager) openApplier(ctx context.Context, database string, role *catalog.Role, end func(error)) (subscription.Session, error) {
 	a := &applier{reply: pgwire.Unattended(), prepared: map[string]string{}}
-	s, err := m.NewSession(ctx, pgwire.Startup{
+	s, err := m.openSession(ctx, pgwire.Startup{
 		User: role.Name, Role: role.OID, Database: database, Parameters: applierSettings, PID: 1 + rand.Uint32N(1<<31-1),
 		Wake: func() {}, Terminate: func(why *pgerr.Error) { end(why) },
 	}, a.reply)
 	if err != nil {
 		return nil, err
 	}
-	a.session = s.(*Session)
+	a.session = s
 	a.session.defaults = a.session.defaults.Applying()
 	a.session.client.Use(a.session.defaults, a.session.defaults)
 	a.session.client.LockAsOneStatement() // One statement of the publisher comes as a statement for each row.

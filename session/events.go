@@ -6,9 +6,11 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/txn"
@@ -141,7 +143,7 @@ func addressRow(a catalog.Address, id catalog.Identity) builtin.Row {
 // fire runs the triggers of an event.
 func (s *Session) fire(ctx context.Context, e *events, event string) error {
 	cat, err := s.client.Catalog(ctx)
-	if err != nil {
+	if err != nil || s.client.Settings().Is("event_triggers", "off") {
 		return err
 	}
 	e.event = event
@@ -152,6 +154,23 @@ func (s *Session) fire(ctx context.Context, e *events, event string) error {
 		}
 	}
 	return nil
+}
+
+// fireLogin runs the triggers of a new session, as a transaction of their own.
+func (s *Session) fireLogin(ctx context.Context, r *pgwire.Reply) error {
+	if !s.defaults.Level.Has(level.MoreEvents) || !s.hasEventTriggers(ctx) {
+		return nil
+	}
+	defer s.report(r)
+	defer s.client.Idle()
+	ctx, done := s.client.Limit(ctx)
+	defer done()
+	s.calls.reply = r
+	err := s.fire(ctx, &events{tag: "LOGIN"}, catalog.Login)
+	if err == nil && s.client.Tx() != nil {
+		err = s.client.CommitImplicit(ctx)
+	}
+	return txn.Failure(ctx, err)
 }
 
 func (s *Session) callEventTrigger(ctx context.Context, function uint32, e *events) error {

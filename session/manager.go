@@ -117,6 +117,19 @@ func (m *Manager) current(ctx context.Context) (*catalog.Catalog, error) {
 
 // NewSession implements pgwire.Sessions.
 func (m *Manager) NewSession(ctx context.Context, start pgwire.Startup, r *pgwire.Reply) (pgwire.Session, error) {
+	s, err := m.openSession(ctx, start, r)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.fireLogin(ctx, r); err != nil {
+		s.Close()
+		return nil, err
+	}
+	return s, nil
+}
+
+// openSession is NewSession without the event triggers of a login.
+func (m *Manager) openSession(ctx context.Context, start pgwire.Startup, r *pgwire.Reply) (*Session, error) {
 	db, err := m.enter(ctx, start)
 	if slices.Contains(refusalsByCatalog, pgerr.Code(err)) {
 		if _, behind := m.current(ctx); behind != nil {

@@ -9,11 +9,27 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn/plans"
 )
+
+// reindexWithEvents runs REINDEX, and the event triggers that it fires.
+func (s *Session) reindexWithEvents(ctx context.Context, p *portal, t *ast.ReindexStmt, r *pgwire.Reply) (err error) {
+	if s.client.Settings().Level.Has(level.MoreEvents) && s.hasEventTriggers(ctx) {
+		err = s.withEvents(ctx, "REINDEX", func(*events) error { return s.reindex(ctx, p, t, r) })
+	} else {
+		err = s.reindex(ctx, p, t, r)
+	}
+	if err == nil {
+		r.CommandComplete("REINDEX")
+	}
+	return err
+}
 
 // reindex is REINDEX. SQLite's indexes do not grow with age, and a damaged page has the node
 // fetch a new copy of the database: what is left to do is to say whether there is such a thing, to
@@ -92,10 +108,19 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 			return s.moveIndexes(ctx, p, r, only, tablespace)
 		})
 	}
-	if err == nil {
-		r.CommandComplete("REINDEX")
+	if err == nil && kind == "TABLE" && tables[0].Key == nil && hasNothingToReindex(tables[0]) {
+		what := map[bool]string{false: "to reindex", true: "that can be reindexed concurrently"}[concurrently]
+		s.notice(pgerr.New(pgerr.SuccessfulCompletion, "table \"%s\" has no indexes %s", tables[0].Name, what), r)
 	}
 	return err
+}
+
+// hasNothingToReindex tells whether a table has no index, and would have none for long values in PostgreSQL either.
+func hasNothingToReindex(r *catalog.Relation) bool {
+	return len(r.Indexes) == 0 && !slices.ContainsFunc(r.LiveColumns(), func(c *catalog.Column) bool {
+		t := types.ByOID(c.Type)
+		return t == nil || t.Len < 0
+	})
 }
 
 // storedTables returns some of the tables and materialized views of users.
@@ -128,6 +153,9 @@ func (s *Session) reindexTable(ctx context.Context, p *portal, r *catalog.Relati
 		}
 		if r.Key == nil && isBelow(cat, i, only) {
 			u.Renumbered = append(u.Renumbered, i.OID)
+			if e := s.calls.events; e != nil && e.tag == "REINDEX" {
+				e.commands = append(e.commands, ddl.Command{Address: catalog.Address{Class: catalog.PgClassOID, OID: i.OID}, Tag: e.tag})
+			}
 		}
 		if outdated := !i.Exact && cat.NeedsExact(i); isBelow(cat, i, only) && (outdated || i.Unbuilt || i.MayGoStale() && !concurrently) {
 			u.Reindexed = append(u.Reindexed, i.OID)

@@ -111,7 +111,7 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 	case *ast.SubscriptionStmt:
 		return true, s.subscription(ctx, p, t, last, r)
 	case *ast.ReindexStmt:
-		return true, s.reindex(ctx, p, t, r)
+		return true, s.reindexWithEvents(ctx, p, t, r)
 	case *ast.ClusterStmt:
 		return true, s.cluster(ctx, p, t, r)
 	case *ast.DoStmt:

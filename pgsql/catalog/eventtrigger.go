@@ -16,6 +16,7 @@ const (
 	CommandEnd   = "ddl_command_end"
 	SQLDrop      = "sql_drop"
 	TableRewrite = "table_rewrite"
+	Login        = "login"
 )
 
 // EventTrigger is the definition of one.

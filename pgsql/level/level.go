@@ -43,6 +43,8 @@ const (
 	KeptStatistics = V18
 	// Passwords: setting an MD5 password warns, a verifier has at most 512 bytes, and scram_iterations says how costly a new one is.
 	Passwords = V18
+	// MoreEvents: REINDEX and logins fire event triggers.
+	MoreEvents = V18
 	// InfiniteResults: the difference to an infinite timestamp, and an interval times infinity, are infinite intervals and no errors.
 	InfiniteResults = V18
 	// Inheritance: a partition shares the identity columns of its table, a child has its own expression for a generated column, and a

@@ -159,7 +159,6 @@ var here = map[string][]change{
 	"max_wal_senders":                     {starts("100")},
 	slotBytes:                             {starts("10240")},
 	"createrole_self_grant":               {checked(checkSelfGrant)},
-	"event_triggers":                      {only("on")},
 	"scram_iterations":                    {func(p *Parameter) { p.Max = password.IterationsMax }},
 	"hash_mem_multiplier":                 {kept(func(s *State, value string) { s.HashFactor, _ = strconv.ParseFloat(value, 64) })},
 	"idle_in_transaction_session_timeout": {limit(func(s *State) *time.Duration { return &s.IdleInTransaction })},

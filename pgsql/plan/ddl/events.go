@@ -120,6 +120,13 @@ func (r reporter) commands(stmt ast.Stmt) {
 		if s.Action != ast.SubscriptionDrop {
 			r.subject()
 		}
+	case *ast.CreateOpClassStmt:
+		for _, oid := range r.Changed {
+			if x := r.after.Entity(oid); x != nil && x.Class == catalog.PgOpfamilyOID && r.before.Entity(oid) == nil {
+				r.tell("CREATE OPERATOR FAMILY", x.Class, oid)
+			}
+		}
+		r.subject()
 	case *ast.PublicationStmt:
 		r.publication(s)
 	default:

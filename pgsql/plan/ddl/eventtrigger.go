@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -56,8 +57,13 @@ func FiresEvents(stmt ast.Stmt, tag string) bool {
 // CreateEventTrigger plans CREATE EVENT TRIGGER.
 func (d *Planner) CreateEventTrigger(s *ast.CreateEventTrigStmt) *Change {
 	d.NeedSuperuser("create event trigger \""+s.Name+"\"", "Must be superuser to create an event trigger.")
-	if !slices.Contains([]string{catalog.CommandStart, catalog.CommandEnd, catalog.SQLDrop, catalog.TableRewrite}, s.Event) {
+	if !slices.Contains([]string{catalog.CommandStart, catalog.CommandEnd, catalog.SQLDrop, catalog.TableRewrite, catalog.Login}, s.Event) {
 		d.failf(-1, pgerr.SyntaxError, "unrecognized event name \"%s\"", s.Event)
+	} else if s.Event == catalog.Login { // at level 15 no setting would let a superuser past a trigger that fails
+		d.names.NeedLevel(level.MoreEvents, -1, "event triggers on login are", "Have the client call the function.")
+		if s.When != nil {
+			d.failf(-1, pgerr.FeatureNotSupported, "tag filtering is not supported for login event triggers")
+		}
 	}
 	t := &catalog.EventTrigger{Event: s.Event, Enabled: 'O'}
 	for i, filter := range s.When {
@@ -83,7 +89,7 @@ func (d *Planner) CreateEventTrigger(s *ast.CreateEventTrigStmt) *Change {
 // eventTag reads a value of WHEN TAG IN.
 func (d *Planner) eventTag(event, written string) string {
 	tag := strings.ToUpper(written)
-	fires := isTagOf(tag, eventCommands, eventObjects)
+	fires := isTagOf(tag, eventCommands, eventObjects) || tag == "REINDEX" && d.names.Catalog.Level.Has(level.MoreEvents)
 	if event == catalog.TableRewrite {
 		fires = slices.Contains(rewritingCommands, tag)
 	} else if !fires && !isTagOf(tag, silentCommands, silentObjects) {
