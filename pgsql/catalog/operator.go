@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/syscat"
 	"polyreme/pgsql/types"
 )
 
@@ -106,6 +107,16 @@ func (c *Catalog) AnyOperator(oid uint32) *builtin.Operator {
 		op.SQL = f.SQL
 	}
 	return op
+}
+
+// SystemLinks returns a definition with the commutator and the negator of an operator of the system.
+func SystemLinks(oid uint32) *Operator {
+	for f := range syscat.Select("pg_operator", "oid oprcom oprnegate") {
+		if fieldOID(f[0]) == oid {
+			return &Operator{Commutator: fieldOID(f[1]), Negator: fieldOID(f[2])}
+		}
+	}
+	return &Operator{}
 }
 
 // BaseType returns the type that a domain is over, and any other type itself.

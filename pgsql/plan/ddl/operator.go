@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
@@ -59,11 +60,8 @@ func (d *Planner) CreateOperator(s *ast.CreateOperatorStmt) *Change {
 		made = d.Edit.Entity(made.OID)
 		made.Definition = op
 	}
-	op.Commutator = d.linkOperator(made, named["commutator"], [2]types.OID{op.Operands[1], op.Operands[0]}, func(o *catalog.Operator) *uint32 { return &o.Commutator })
-	op.Negator = d.linkOperator(made, named["negator"], op.Operands, func(o *catalog.Operator) *uint32 { return &o.Negator })
-	if op.Negator == made.OID {
-		d.failf(-1, pgerr.InvalidFunctionDefinition, "operator cannot be its own negator or sort operator")
-	}
+	d.linkOperator(made, "commutator", named["commutator"])
+	d.linkOperator(made, "negator", named["negator"])
 	return d.Finish()
 }
 
@@ -136,26 +134,61 @@ func (d *Planner) operatorWith(name []string, operands [2]types.OID) uint32 {
 	return 0
 }
 
-// linkOperator returns the commutator or negator of a new operator, and has it name that in turn. One that is not there yet
+// linkOf returns the commutator or the negator of an operator.
+func linkOf(op *catalog.Operator, kind string) *uint32 {
+	if kind == "commutator" {
+		return &op.Commutator
+	}
+	return &op.Negator
+}
+
+// linkOperator gives an operator of the Edit its commutator or negator, and has that name it in turn. One that is not there yet
 // is made as a shell. (get_other_operator, OperatorUpd)
-func (d *Planner) linkOperator(made *catalog.Entity, name []string, operands [2]types.OID, link func(*catalog.Operator) *uint32) uint32 {
+func (d *Planner) linkOperator(x *catalog.Entity, kind string, name []string) {
 	if name == nil {
-		return 0
+		return
+	}
+	operands, strict := x.Operator().Operands, d.names.Catalog.Level.Has(level.OperatorLinks)
+	if kind == "commutator" {
+		slices.Reverse(operands[:])
 	}
 	oid := d.operatorWith(name, operands)
 	if oid == 0 {
 		rv := RangeVarOf(name)
-		shell := catalog.Entity{Class: made.Class, Name: rv.Name, Schema: d.schemaFor(rv.Schema, rv.Name, -1).OID, Owner: made.Owner, Definition: &catalog.Operator{Operands: operands}}
-		if shell.Name == made.Name && shell.Schema == made.Schema && operands == made.Operator().Operands {
-			return made.OID
+		shell := catalog.Entity{Class: x.Class, Name: rv.Name, Schema: d.schemaFor(rv.Schema, rv.Name, -1).OID, Owner: x.Owner, Definition: &catalog.Operator{Operands: operands}}
+		if oid = x.OID; shell.Name != x.Name || shell.Schema != x.Schema || operands != x.Operator().Operands {
+			oid = d.Edit.NewEntity(shell).OID
 		}
-		oid = d.Edit.NewEntity(shell).OID
 	}
-	if other := d.Edit.Entity(oid); other != nil && oid != made.OID && *link(other.Operator()) == 0 {
+	switch own := linkOf(x.Operator(), kind); {
+	case oid == x.OID && kind == "negator" && strict:
+		d.failf(-1, pgerr.InvalidFunctionDefinition, "operator cannot be its own negator")
+	case oid == x.OID && kind == "negator":
+		d.failf(-1, pgerr.InvalidFunctionDefinition, "operator cannot be its own negator or sort operator")
+	case *own != 0 && *own != oid:
+		d.refuseSecondValue(kind)
+	default:
+		*own = oid
+	}
+	other := d.Edit.Entity(oid)
+	if back := d.linkBack(oid, kind); strict && back != 0 && back != x.OID {
+		d.failf(-1, pgerr.InvalidFunctionDefinition, "%s operator %s is already the %[1]s of operator %[3]s", kind, name[len(name)-1], d.names.Catalog.AnyOperator(back).Name)
+	} else if back == 0 && other != nil {
 		changed := *other.Operator()
-		*link(&changed), other.Definition = made.OID, &changed
+		*linkOf(&changed, kind), other.Definition = x.OID, &changed
 	}
-	return oid
+}
+
+// linkBack returns the commutator or negator that an operator of a schema or of the system has, or 0.
+func (d *Planner) linkBack(oid uint32, kind string) uint32 {
+	if x := d.Edit.Entity(oid); x != nil {
+		return *linkOf(x.Operator(), kind)
+	}
+	return *linkOf(catalog.SystemLinks(oid), kind)
+}
+
+func (d *Planner) refuseSecondValue(attribute string) {
+	d.failf(-1, pgerr.InvalidFunctionDefinition, "operator attribute \"%s\" cannot be changed if it has already been set", attribute)
 }
 
 // operandTypes reads the types by which a statement names an operator.
@@ -188,25 +221,35 @@ func (d *Planner) findOperator(o *ast.ObjectWithArgs, missingOk bool) *catalog.E
 // AlterOperator plans ALTER OPERATOR … SET (…).
 func (d *Planner) AlterOperator(s *ast.AlterOperatorStmt) *Change {
 	x := d.Edit.Entity(d.findOperator(&s.Operator, false).OID)
-	op := *x.Operator()
+	op, named := *x.Operator(), map[string][]string{}
+	flags := map[string]*bool{"hashes": &op.Hashes, "merges": &op.Merges}
 	for i := range s.Options {
 		o := &s.Options[i]
 		var name []string
-		if o.Arg != nil && o.Arg != ast.DefArg(ast.DefString("none")) {
+		if o.Arg != nil && o.Arg != ast.DefArg(ast.DefString("none")) && flags[o.Name] == nil {
 			name = d.optionNames(o)
 		}
-		switch o.Name {
-		case "restrict":
+		switch links := d.names.Catalog.Level.Has(level.OperatorLinks); {
+		case o.Name == "restrict":
 			op.Restrict = d.estimator(o.Name, name)
-		case "join":
+		case o.Name == "join":
 			op.Join = d.estimator(o.Name, name)
-		case "leftarg", "rightarg", "function", "procedure", "commutator", "negator", "hashes", "merges":
+		case links && (o.Name == "commutator" || o.Name == "negator"):
+			named[o.Name] = d.optionNames(o)
+		case links && flags[o.Name] != nil:
+			if *flags[o.Name] && !d.optionFlag(o) {
+				d.refuseSecondValue(o.Name)
+			}
+			*flags[o.Name] = d.optionFlag(o)
+		case slices.Contains(strings.Fields("leftarg rightarg function procedure commutator negator hashes merges"), o.Name):
 			d.failf(-1, pgerr.SyntaxError, "operator attribute \"%s\" cannot be changed", o.Name)
 		default:
 			d.failf(-1, pgerr.SyntaxError, "operator attribute \"%s\" not recognized", o.Name)
 		}
 	}
-	d.checkOperator(&op, false, false)
+	d.checkOperator(&op, named["commutator"] != nil, named["negator"] != nil)
 	x.Definition = &op
+	d.linkOperator(x, "commutator", named["commutator"])
+	d.linkOperator(x, "negator", named["negator"])
 	return d.Finish()
 }
