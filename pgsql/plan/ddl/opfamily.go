@@ -8,6 +8,7 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
@@ -49,12 +50,22 @@ func (c *familyChange) invalid(format string, args ...any) {
 	c.failf(-1, pgerr.InvalidObjectDefinition, format, args...)
 }
 
+// invalidSupport is invalid with a text about support functions. At level 18 those of B-trees are called so for any ordering method.
+func (c *familyChange) invalidSupport(text string) {
+	if c.names.Catalog.Level.Has(level.Catalogs) && !strings.HasPrefix(text, "btree skip") {
+		text = strings.Replace(text, "btree", "ordering", 1)
+	}
+	c.invalid("%s", text)
+}
+
 // key checks the number of an item, and reads the types that follow it.
 func (c *familyChange) key(item *ast.OpClassItem) catalog.MemberKey {
 	key, method := catalog.MemberKey{Function: item.Function, Number: item.Number}, builtin.AccessMethodNamed(c.method)
 	last := cmp.Or(method.Strategies, math.MaxInt16)
 	if key.Function {
-		last = method.Functions
+		if last = method.Functions; c.method == "btree" && c.names.Catalog.Level.Has(level.Catalogs) {
+			last = skipSupport
+		}
 	}
 	if key.Number < 1 || key.Number > last {
 		c.invalid("invalid %s number %d, must be between 1 and %d", key.Word(), key.Number, last)
@@ -125,6 +136,7 @@ var supportFunctions = map[string]map[int]supportFunction{
 		2: {1, types.VoidOID, "btree sort support functions must accept type \"internal\"", "btree sort support functions must return void", -1, -1},
 		3: {5, types.BoolOID, "btree in_range functions must have five arguments", "btree in_range functions must return boolean", 0, 2},
 		4: {1, types.BoolOID, "btree equal image functions must have one argument", "btree equal image functions must return boolean", -1, -1},
+		6: {1, types.VoidOID, "btree skip support functions must accept type \"internal\"", "btree skip support functions must return void", -1, -1},
 	},
 	"hash": {
 		1: {1, types.Int4OID, "hash function 1 must have one argument", "hash function 1 must return integer", 0, 0},
@@ -135,6 +147,9 @@ var supportFunctions = map[string]map[int]supportFunction{
 // equalImage is the number of the function by which a B-tree may merge duplicates.
 const equalImage = 4
 
+// skipSupport is the number of the function by which a B-tree of PostgreSQL 18 steps to the next value.
+const skipSupport = 6
+
 func (c *familyChange) readFunction(m *catalog.FamilyMember, item *ast.OpClassItem) {
 	m.Object = c.FunctionOID(ast.ObjectFunction, &item.Object, false)
 	fn := c.names.FunctionByOID(m.Object)
@@ -144,11 +159,13 @@ func (c *familyChange) readFunction(m *catalog.FamilyMember, item *ast.OpClassIt
 		c.checkOptionsFunction(m, fn)
 	case !known:
 	case len(fn.Args) != want.args:
-		c.invalid("%s", want.wrongArgs)
+		c.invalidSupport(want.wrongArgs)
 	case fn.Result != want.result:
-		c.invalid("%s", want.wrongValue)
+		c.invalidSupport(want.wrongValue)
 	case m.Number == equalImage && m.Left != m.Right:
-		c.invalid("btree equal image functions must not be cross-type")
+		c.invalidSupport("btree equal image functions must not be cross-type")
+	case m.Number == skipSupport && m.Left != m.Right:
+		c.invalidSupport("btree skip support functions must not be cross-type")
 	case m.Left == 0 && want.left >= 0:
 		m.Left, m.Right = fn.Args[want.left], fn.Args[want.right]
 	}
