@@ -33,7 +33,7 @@ func (f *functions) listPublished(args []types.Value) (rows []builtin.Row, err e
 		row := builtin.Row{"relid": types.IntValue(int64(r.OID))}
 		row["qual"], row["attrs"] = cat.PublishedPart(x, r).Values()
 		if row["attrs"].IsNull() && cat.Level.Has(level.Catalogs) { // a subscriber of version 18 would expect generated columns, too
-			row["attrs"] = r.PublishableColumns()
+			_, row["attrs"] = x.Definition.(*catalog.Publication).Unlisted(r).Values()
 		}
 		rows = append(rows, row)
 	}

@@ -43,7 +43,7 @@ type Publication struct {
 	Insert, Update, Delete, Truncate bool
 	// Root, if not nil, is the partitioned table under whose name the changes are published.
 	Root    *Relation `json:",omitempty"`
-	Columns []string  `json:",omitempty"` // nil for all
+	Columns []string  `json:",omitempty"` // nil for all that are not generated
 	Where   string    `json:",omitempty"`
 }
 
@@ -72,7 +72,11 @@ func describePublication(cat *catalog.Catalog, x *catalog.Entity, table, as *cat
 		p.Truncate = false
 	}
 	limits := cat.PublishedPart(x, as)
-	for _, num := range limits.Columns {
+	columns := limits.Columns
+	if columns == nil && slices.ContainsFunc(as.LiveColumns(), func(c *catalog.Column) bool { return c.Generated != 0 && def.Sends(c) }) {
+		columns = def.Unlisted(as).Columns
+	}
+	for _, num := range columns {
 		p.Columns = append(p.Columns, as.ColumnByNum(num).Name)
 	}
 	p.Where = limits.Where

@@ -148,7 +148,7 @@ func (p *pgoutput) publish(r *changes.Relation) *published {
 		t.allow(changes.Truncate, pub.Truncate && t.as == r, "", counts)
 	}
 	for _, c := range t.as.Columns {
-		if !c.Generated && (names == nil || slices.Contains(names, c.Name)) {
+		if names == nil && !c.Generated || slices.Contains(names, c.Name) {
 			t.columns = append(t.columns, c)
 			t.places = append(t.places, slices.IndexFunc(r.Columns, func(own changes.Column) bool { return own.Name == c.Name }))
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 )
 
@@ -21,6 +22,7 @@ const (
 type Publication struct {
 	AllTables, Insert, Update, Delete, Truncate bool
 	ViaRoot                                     bool // publish_via_partition_root
+	Generated                                   bool // publish_generated_columns = stored
 }
 
 // Published is the definition of a member: a table, or the tables of a schema.
@@ -101,6 +103,7 @@ func (e *Edit) dropPublished(oid uint32) {
 
 var (
 	pgPublication          = newTable("pg_publication", `oid* pubname pubowner puballtables pubinsert pubupdate pubdelete pubtruncate pubviaroot`)
+	pgPublication18        = &table{pgPublication.name, append(slices.Clip(pgPublication.columns), "pubgencols"), pgPublication.key}
 	pgPublicationRel       = newTable("pg_publication_rel", `oid* prpubid prrelid prqual prattrs`)
 	pgPublicationNamespace = newTable("pg_publication_namespace", `oid* pnpubid pnnspid`)
 )
@@ -109,11 +112,27 @@ var (
 func (*Publication) Needs() []Named { return nil }
 
 func (p *Publication) row(w *rowWriter, x *Entity) {
-	w.add(pgPublication, number(x.OID), text(x.Name), number(x.Owner), flag(p.AllTables), flag(p.Insert), flag(p.Update), flag(p.Delete), flag(p.Truncate), flag(p.ViaRoot))
+	t, values := pgPublication, []types.Value{
+		number(x.OID), text(x.Name), number(x.Owner), flag(p.AllTables), flag(p.Insert), flag(p.Update), flag(p.Delete), flag(p.Truncate), flag(p.ViaRoot),
+	}
+	if w.level.Has(level.Catalogs) {
+		t, values = pgPublication18, append(values, char(map[bool]byte{false: 'n', true: 's'}[p.Generated]))
+	}
+	w.add(t, values...)
+}
+
+func (p *Publication) readRest(l *loader, x *Entity) error {
+	if !l.base.Level.Has(level.Catalogs) {
+		return nil
+	}
+	return l.query("SELECT pubgencols FROM pg_publication WHERE oid = ?1", []types.Value{number(x.OID)}, func(v []types.Value) error {
+		p.Generated = charOf(v[0]) == 's'
+		return nil
+	})
 }
 
 func readPublication(v []types.Value) *Entity {
-	return &Entity{Name: stringOf(v[1]), Owner: oidOf(v[2]), Definition: &Publication{v[3].Bool(), v[4].Bool(), v[5].Bool(), v[6].Bool(), v[7].Bool(), v[8].Bool()}}
+	return &Entity{Name: stringOf(v[1]), Owner: oidOf(v[2]), Definition: &Publication{v[3].Bool(), v[4].Bool(), v[5].Bool(), v[6].Bool(), v[7].Bool(), v[8].Bool(), false}}
 }
 
 func (*Publication) describe(_ *Printer, x *Entity) string { return x.Name }
@@ -160,13 +179,18 @@ func (m *Published) describe(p *Printer, x *Entity) string {
 	return p.describeRelation(p.Catalog.RelationByOID(m.Member), 0) + in
 }
 
-// PublishableColumns is the int2vector of the columns that a publication without a list has of the table.
-func (r *Relation) PublishableColumns() types.Value {
-	var nums []int16
+// Sends tells whether a publication has a column of a table for which it has no list.
+func (p *Publication) Sends(c *Column) bool {
+	return c.Generated == 0 || c.Generated != Virtual && p.Generated
+}
+
+// Unlisted returns the columns that a publication has of a table for which it has no list.
+func (p *Publication) Unlisted(r *Relation) *Published {
+	all := &Published{Columns: []int16{}}
 	for _, c := range r.LiveColumns() {
-		if c.Generated == 0 {
-			nums = append(nums, c.Num)
+		if p.Sends(c) {
+			all.Columns = append(all.Columns, c.Num)
 		}
 	}
-	return vector(nums)
+	return all
 }

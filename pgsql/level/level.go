@@ -47,6 +47,8 @@ const (
 	MoreEvents = V18
 	// OperatorLinks: ALTER OPERATOR sets a commutator, a negator, HASHES and MERGES. No two operators have the same commutator or negator.
 	OperatorLinks = V18
+	// PublishedGenerated: a publication may have stored generated columns, and must have those of a replica identity.
+	PublishedGenerated = V18
 	// InfiniteResults: the difference to an infinite timestamp, and an interval times infinity, are infinite intervals and no errors.
 	InfiniteResults = V18
 	// Inheritance: a partition shares the identity columns of its table, a child has its own expression for a generated column, and a

@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/lookup"
@@ -67,10 +68,12 @@ func (p publishing) readOptions() {
 			p.failf(o.Pos(), pgerr.SyntaxError, "conflicting or redundant options")
 		case o.Name == "publish_via_partition_root":
 			p.def.ViaRoot = p.optionFlag(o)
+		case o.Name == "publish_generated_columns":
+			p.def.Generated = p.generatedOption(o)
 		case o.Name != "publish":
 			p.failf(-1, pgerr.SyntaxError, "unrecognized publication parameter: \"%s\"", o.Name)
 		default:
-			def := catalog.Publication{AllTables: p.def.AllTables, ViaRoot: p.def.ViaRoot}
+			def := catalog.Publication{AllTables: p.def.AllTables, ViaRoot: p.def.ViaRoot, Generated: p.def.Generated}
 			for _, action := range catalog.SplitNames(p.optionText(o)) {
 				flag := map[string]*bool{"insert": &def.Insert, "update": &def.Update, "delete": &def.Delete, "truncate": &def.Truncate}[action]
 				if flag == nil {
@@ -81,6 +84,21 @@ func (p publishing) readOptions() {
 			*p.def = def
 		}
 	}
+}
+
+// generatedOption reads publish_generated_columns.
+func (p publishing) generatedOption(o *ast.DefElem) bool {
+	value := ""
+	if o.Arg != nil {
+		value = p.optionText(o)
+	}
+	stored := strings.EqualFold(value, "stored")
+	if stored {
+		p.names.NeedLevel(level.PublishedGenerated, -1, "publishing generated columns is", "Have the subscriber compute them.")
+	} else if !strings.EqualFold(value, "none") {
+		p.fail(-1, pgerr.New(pgerr.SyntaxError, "invalid value for publication parameter \"%s\": \"%s\"", o.Name, value).WithDetail("Valid values are \"none\" and \"stored\"."))
+	}
+	return stored
 }
 
 // checkRoots refuses filters and columns of partitioned tables where only those of partitions count.
@@ -125,8 +143,6 @@ func (p publishing) alterMembers() {
 			p.add(m)
 		case p.s.Verb == "ADD":
 			p.failf(-1, pgerr.DuplicateObject, "%s \"%s\" is already member of publication \"%s\"", word, name, p.x.Name)
-		case p.s.Verb == "DROP" && m.Published().Where != "":
-			p.failf(-1, pgerr.SyntaxError, "cannot use a WHERE clause when removing a table from a publication")
 		case p.s.Verb == "DROP":
 			p.Edit.DropEntity(old)
 		case !reflect.DeepEqual(old.Definition, m.Definition):
@@ -213,8 +229,10 @@ func (p publishing) tables(withSchemas bool) (list []catalog.Entity) {
 
 func (p publishing) table(r *catalog.Relation, t *ast.PublishedTable, withSchemas bool) catalog.Entity {
 	m, byPartitions := p.member(catalog.PgPublicationRelOID, r.OID), r.Key != nil && !p.def.ViaRoot
-	if t.Where != nil {
-		if byPartitions && p.s.Verb != "DROP" {
+	if t.Where != nil && p.s.Verb == "DROP" {
+		p.failf(-1, pgerr.SyntaxError, "cannot use a WHERE clause when removing a table from a publication")
+	} else if t.Where != nil {
+		if byPartitions {
 			p.fail(-1, pgerr.New(pgerr.InvalidParameterValue, "cannot use publication WHERE clause for relation \"%s\"", r.Name).
 				WithDetail("WHERE clause cannot be used for a partitioned table when publish_via_partition_root is false."))
 		}
@@ -240,7 +258,9 @@ func (d *Planner) publishedColumns(r *catalog.Relation, names []string) (nums []
 			d.failf(-1, pgerr.InvalidColumnReference, "cannot use system column \"%s\" in publication column list", name)
 		}
 		c := d.column(r, name)
-		if c.Generated != 0 {
+		if c.Generated == catalog.Virtual {
+			d.failf(-1, pgerr.InvalidColumnReference, "cannot use virtual generated column \"%s\" in publication column list", name)
+		} else if c.Generated != 0 && !d.names.Catalog.Level.Has(level.PublishedGenerated) {
 			d.failf(-1, pgerr.InvalidColumnReference, "cannot use generated column \"%s\" in publication column list", name)
 		} else if slices.Contains(nums, c.Num) {
 			d.failf(-1, pgerr.DuplicateObject, "duplicate column \"%s\" in publication column list", name)

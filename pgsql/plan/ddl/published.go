@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgwire/pgerr"
 )
@@ -56,7 +57,10 @@ func CheckReplicaIdentity(a *analyze.Analyzer, r *catalog.Relation, deletes bool
 			continue
 		}
 		m, refusal := cat.PublishedTable(x.OID, as.OID), pgerr.New(pgerr.InvalidColumnReference, "cannot %s table \"%s\"", verb, r.Name)
+		unsent := func(c *catalog.Column) bool { return !def.Sends(c) && (full || slices.Contains(identity, c.Num)) }
 		switch published = true; {
+		case (m == nil || m.Columns == nil) && cat.Level.Has(level.PublishedGenerated) && slices.ContainsFunc(r.LiveColumns(), unsent):
+			a.Names().Fail(-1, refusal.WithDetail("Replica identity must not contain unpublished generated columns."))
 		case m == nil:
 		case !full && outside(r.Renumber(as, filterColumns(a, as, m)), identity):
 			a.Names().Fail(-1, refusal.WithDetail("Column used in the publication WHERE expression is not part of the replica identity."))
