@@ -32,7 +32,7 @@ var applierSettings = map[string]string{
 	"session_replication_role": "replica", "search_path": "", "role": "none", "client_encoding": "UTF8", "standard_conforming_strings": "on",
 	"default_transaction_isolation": "read committed", "default_transaction_read_only": "off", "polyreme.read_consistency": "linearizable",
 	"statement_timeout": "0", "lock_timeout": "0", "transaction_timeout": "0", "intervalstyle": "postgres", "xmloption": "content", "array_nulls": "on",
-	"log_statement": "none",
+	"log_statement": "none", "row_security": "off",
 }
 
 // applierStatementsMax bounds the prepared statements of a worker.
@@ -53,7 +53,7 @@ func (m *Manager) openApplier(ctx context.Context, database string, role *catalo
 	a.session.client.Use(a.session.defaults, a.session.defaults)
 	a.session.client.LockAsOneStatement() // One statement of the publisher comes as a statement for each row.
 	a.session.rests()
-	return a, nil
+	return &tableOwnerApplier{applier: a}, nil
 }
 
 func (a *applier) PID() uint32 { return a.session.start.PID }

@@ -236,9 +236,11 @@ func (h *host) CallTrigger(ctx context.Context, function uint32, t *plpgsql.Trig
 	defer h.calls.uses.end()
 	h.calls.triggers++
 	defer func() { h.calls.triggers-- }()
-	err = host.configured(f, func() (err error) {
-		row, err = plpgsql.CallTrigger(ctx, f.Function, host, t)
-		return err
+	err = host.asTruncatedOwner(cat, t, func() error {
+		return host.configured(f, func() (err error) {
+			row, err = plpgsql.CallTrigger(ctx, f.Function, host, t)
+			return err
+		})
 	})
 	return row, err
 }

@@ -221,8 +221,8 @@ func TestLevel18ShowsTheOriginOfASubscription(t *testing.T) {
 		sqltest.Expect(t, a, "CREATE SUBSCRIPTION a CONNECTION '' PUBLICATION p WITH (connect = false, origin = none)", "")
 		sqltest.Expect(t, a, sqltest.RaiseLevel, "")
 		sqltest.Expect(t, a, "CREATE SUBSCRIPTION b CONNECTION '' PUBLICATION p WITH (connect = false)", "")
-		sqltest.Expect(t, a, options, "none true, any true")
+		sqltest.Expect(t, a, options, "none true, any false")
 		sqltest.Expect(t, a, "ALTER SUBSCRIPTION a SET (origin = any); ALTER SUBSCRIPTION b SET (origin = none)", "")
-		sqltest.Expect(t, a, options, "any true, none true")
+		sqltest.Expect(t, a, options, "any true, none false")
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"polyreme/logical/changes"
 	"polyreme/logical/publisher"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgwire"
@@ -111,6 +112,9 @@ func (c *subscribing) finish(ctx context.Context, last bool) (err error) {
 		err = c.dropRemoteSlot(ctx)
 	} else if c.errand.ListsTables {
 		err = c.listTables(ctx)
+	} else if c.stmt.Action == ast.SubscriptionCreate && c.client.Settings().Level.Has(level.Subscribers) {
+		c.notice(warning(pgerr.Warning, "subscription was created, but is not connected").
+			WithHint("To initiate replication, you must manually create the replication slot, enable the subscription, and refresh the subscription."), c.reply)
 	} else if c.stmt.Action == ast.SubscriptionCreate {
 		c.notice(warning(pgerr.Warning, "tables were not subscribed, you will have to run ALTER SUBSCRIPTION ... REFRESH PUBLICATION to subscribe the tables"), c.reply)
 	}

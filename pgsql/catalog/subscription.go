@@ -25,6 +25,11 @@ type Subscription struct {
 	Enabled, Binary, Streaming, DisableOnError bool
 	OnlyLocal                                  bool // origin = none
 
+	// These need level 18.
+	Parallel         bool // streaming = parallel
+	AsTableOwner     bool // run_as_owner = false
+	PasswordOptional bool // password_required = false
+
 	Tables []SubscribedTable // by OID
 }
 
@@ -53,7 +58,7 @@ var OriginTablesSQL = []string{
 var (
 	pgSubscription = newTable("pg_subscription", `oid* subdbid subskiplsn subname subowner subenabled subbinary substream subtwophasestate
 		subdisableonerr subconninfo subslotname subsynccommit subpublications`)
-	pgSubscription18    = &table{pgSubscription.name, append(slices.Clip(pgSubscription.columns), "suborigin"), pgSubscription.key}
+	pgSubscription18    = &table{pgSubscription.name, append(slices.Clip(pgSubscription.columns), "suborigin", "subpasswordrequired", "subrunasowner"), pgSubscription.key}
 	pgSubscriptionRel   = newTable("pg_subscription_rel", `srsubid* srrelid* srsubstate`)
 	pgReplicationOrigin = newTable("pg_replication_origin", `roident* roname`)
 	ownOrigin           = newTable("polyreme_origin", `id*`)
@@ -78,10 +83,10 @@ func (s *Subscription) row(w *rowWriter, x *Entity) {
 	}
 	t, values := pgSubscription, []types.Value{
 		number(x.OID), number(s.Database), types.LSNValue(s.Skip), text(x.Name), number(x.Owner), flag(s.Enabled), flag(s.Binary),
-		flag(s.Streaming), char('d'), flag(s.DisableOnError), text(s.Connection), slot, text(s.SynchronousCommit), textArray(s.Publications),
+		s.streaming(), char('d'), flag(s.DisableOnError), text(s.Connection), slot, text(s.SynchronousCommit), textArray(s.Publications),
 	}
 	if w.level.Has(level.Catalogs) {
-		t, values = pgSubscription18, append(values, s.origin())
+		t, values = pgSubscription18, append(values, s.origin(), flag(!s.PasswordOptional), flag(!s.AsTableOwner))
 	}
 	w.add(t, values...)
 	w.add(ownSubscription, number(x.OID), flag(s.OnlyLocal))
@@ -90,6 +95,16 @@ func (s *Subscription) row(w *rowWriter, x *Entity) {
 	for _, t := range s.Tables {
 		w.add(pgSubscriptionRel, number(x.OID), number(t.OID), char(t.State))
 	}
+}
+
+// streamsParallel is what the boolean substream stores for streaming = parallel.
+const streamsParallel = 2
+
+func (s *Subscription) streaming() types.Value {
+	if s.Parallel {
+		return number(streamsParallel)
+	}
+	return flag(s.Streaming)
 }
 
 // origin is the value of suborigin.
@@ -103,7 +118,7 @@ func (s *Subscription) origin() types.Value {
 func readSubscription(v []types.Value) *Entity {
 	return &Entity{Name: stringOf(v[3]), Owner: oidOf(v[4]), Definition: &Subscription{
 		Database: oidOf(v[1]), Skip: types.LSNOf(v[2]), Enabled: v[5].Bool(), Binary: v[6].Bool(), Streaming: v[7].Bool(), DisableOnError: v[9].Bool(),
-		Connection: stringOf(v[10]), Slot: stringOf(v[11]), SynchronousCommit: stringOf(v[12]), Publications: textsOf(v[13]),
+		Connection: stringOf(v[10]), Slot: stringOf(v[11]), SynchronousCommit: stringOf(v[12]), Publications: textsOf(v[13]), Parallel: v[7].Int64() == streamsParallel,
 	}}
 }
 
@@ -113,6 +128,12 @@ func (s *Subscription) readRest(l *loader, x *Entity) error {
 		s.OnlyLocal = v[0].Bool()
 		return nil
 	})
+	if err == nil && l.base.Level.Has(level.Catalogs) {
+		err = l.query("SELECT subpasswordrequired, subrunasowner FROM pg_subscription WHERE oid = ?1", oid, func(v []types.Value) error {
+			s.PasswordOptional, s.AsTableOwner = !v[0].Bool(), !v[1].Bool()
+			return nil
+		})
+	}
 	if err != nil {
 		return err
 	}

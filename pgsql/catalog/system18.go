@@ -56,7 +56,7 @@ var derivedColumns = map[string]struct {
 	"pg_database.daticurules":        {"datcollversion", ""},           // NULL
 	"pg_database.datlocale":          {"daticulocale", ""},
 	"pg_statistic_ext.stxstattarget": {"stxstattarget", "nullif($1, -1)"},
-	"pg_subscription.substream":      {"substream", "iif($1, 't', 'f')"},
+	"pg_subscription.substream":      {"substream", "iif($1 = 2, 'p', iif($1, 't', 'f'))"},
 }
 
 // viewColumns are the expressions for new columns of views, over the old ones. Any other new column has counted nothing.

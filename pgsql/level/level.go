@@ -49,6 +49,8 @@ const (
 	OperatorLinks = V18
 	// PublishedGenerated: a publication may have stored generated columns, and must have those of a replica identity.
 	PublishedGenerated = V18
+	// Subscribers: a new subscription changes each table as its owner (run_as_owner = false), and has streaming = parallel.
+	Subscribers = V18
 	// InfiniteResults: the difference to an infinite timestamp, and an interval times infinity, are infinite intervals and no errors.
 	InfiniteResults = V18
 	// Inheritance: a partition shares the identity columns of its table, a child has its own expression for a generated column, and a

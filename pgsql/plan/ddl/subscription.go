@@ -59,6 +59,7 @@ func (p *subscribing) own(x *catalog.Entity) *catalog.Entity {
 
 func (p *subscribing) create() *Change {
 	p.def = &catalog.Subscription{Database: p.names.Catalog.Current().OID, Connection: p.s.Connection, Slot: p.s.Name, SynchronousCommit: "off", Enabled: true}
+	p.def.Streaming, p.def.Parallel, p.def.AsTableOwner = p.isLater(), p.isLater(), p.isLater()
 	p.readOptions("connect enabled create_slot copy_data " + lastingOptions)
 	p.reconcileOptions()
 	if !p.names.Role().Superuser {

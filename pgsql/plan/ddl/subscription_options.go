@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
@@ -22,7 +23,6 @@ func (p *subscribing) readOptions(allowed string) {
 	flags := map[string]*bool{
 		"connect": &p.connect, "create_slot": &p.createSlot, "copy_data": &p.copyData, "refresh": &p.refresh,
 		"enabled": &p.def.Enabled, "binary": &p.def.Binary, "disable_on_error": &p.def.DisableOnError,
-		"password_required": new(bool), // PostgreSQL ignores it, too, where the owner is a superuser.
 	}
 	for i := range p.s.Options {
 		switch o := &p.s.Options[i]; {
@@ -50,9 +50,17 @@ func (p *subscribing) readOption(o *ast.DefElem) {
 	case "failover":
 		refuse(true, "Create the slot at the publisher with failover, and give create_slot = false.")
 	case "run_as_owner":
-		refuse(false, "Changes are applied as the owner of the subscription, as in PostgreSQL 15.")
+		if p.def.AsTableOwner = !p.optionFlag(o); p.def.AsTableOwner {
+			p.names.NeedLevel(level.Subscribers, -1, "a subscription with run_as_owner = false is", "Leave the option out.")
+		}
+	case "password_required": // PostgreSQL ignores it, too, where the owner is a superuser.
+		p.def.PasswordOptional = !p.optionFlag(o) && p.isLater()
 	case "streaming":
-		p.def.Streaming = strings.EqualFold(p.optionOrTrue(o), "parallel") || p.optionFlag(o)
+		value := strings.ToLower(p.optionOrTrue(o))
+		if _, ok := booleanWord(value); !ok && value != "parallel" && p.isLater() {
+			p.failf(-1, pgerr.SyntaxError, "streaming requires a Boolean value or \"parallel\"")
+		}
+		p.def.Streaming, p.def.Parallel = value == "parallel" || p.optionFlag(o), value == "parallel" && p.isLater()
 	case "slot_name":
 		if p.def.Slot = p.optionText(o); p.def.Slot == "" {
 			p.failf(-1, pgerr.InvalidName, "replication slot name \"\" is too short")
@@ -72,6 +80,9 @@ func (p *subscribing) readOption(o *ast.DefElem) {
 		p.def.Skip = p.skippedLSN(p.optionText(o))
 	}
 }
+
+// isLater tells whether subscriptions have the options and defaults of PostgreSQL 18.
+func (p *subscribing) isLater() bool { return p.names.Catalog.Level.Has(level.Subscribers) }
 
 func (p *subscribing) skippedLSN(text string) uint64 {
 	if text == "none" {
