@@ -1,7 +1,9 @@
 package session
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -9,6 +11,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/settings"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/service/cumulative"
@@ -25,6 +28,7 @@ type vacuuming struct {
 	mode     locks.Mode
 	wait     locks.Wait
 	parallel bool
+	idle     bool // an option says that no table is vacuumed
 }
 
 // vacuum runs ANALYZE through the log: planner statistics are part of the state that all nodes
@@ -47,11 +51,13 @@ func (s *Session) vacuum(ctx context.Context, p *portal, t *ast.VacuumStmt, r *p
 			}
 		case "skip_locked":
 			v.wait = locks.Fail
+		case "process_main", "only_database_stats":
+			v.idle = v.idle || switchedOff(o.Arg) == (o.Name == "process_main")
 		case "parallel":
 			v.parallel = o.Arg != ast.DefInt(0)
 		}
 	}
-	if err := v.checkOptions(t.Options); err != nil {
+	if err := cmp.Or(v.checkOptions(t.Options), v.checkLaterOptions(t)); err != nil {
 		return err
 	}
 	tables, named, err := v.tables(ctx, t.Rels)
@@ -72,12 +78,12 @@ func (s *Session) vacuum(ctx context.Context, p *portal, t *ast.VacuumStmt, r *p
 			return err
 		}
 	}
-	if v.mode == locks.AccessExclusive {
+	if v.mode == locks.AccessExclusive && !v.idle {
 		if err := v.compact(ctx, visited); err != nil {
 			return txn.Failure(ctx, err)
 		}
 	}
-	if t.Vacuum {
+	if t.Vacuum && !v.idle {
 		s.countMaintenance(ctx, visited, cumulative.Vacuum)
 	}
 	if v.analyze {
@@ -107,7 +113,7 @@ func (v *vacuuming) keepUpWith(ctx context.Context, p *portal, r *catalog.Relati
 		return err
 	}
 	u := ast.UpkeepStmt{NoIndexes: v.tag == "VACUUM" && r.HadIndexes, NoChildren: v.analyze && r.HasSubclass && cat.AllChildren(r.OID) == nil}
-	if v.mode == locks.AccessExclusive && r.Key == nil {
+	if v.mode == locks.AccessExclusive && r.Key == nil && !v.idle {
 		u.Renumbered = r.WithIndexes()
 	}
 	if v.analyze && v.client.Tx() != nil && v.db.Catalogs.Last().RelationByOID(r.OID) == nil {
@@ -160,6 +166,34 @@ func (v *vacuuming) checkOptions(options []ast.DefElem) error {
 	return nil
 }
 
+// The names of the options.
+var (
+	analyzeOptions = strings.Fields("verbose skip_locked buffer_usage_limit")
+	vacuumOptions  = append(strings.Fields(`analyze full freeze disable_page_skipping index_cleanup process_main process_toast truncate parallel
+		skip_database_stats only_database_stats`), analyzeOptions...)
+)
+
+// checkLaterOptions refuses options that no PostgreSQL has, and faults in those that came after version 15.
+func (v *vacuuming) checkLaterOptions(t *ast.VacuumStmt) error {
+	const limitMin, limitMax = 128, 16 << 20 // kB
+	for _, o := range t.Options {
+		switch {
+		case !slices.Contains(vacuumOptions, o.Name) || !t.Vacuum && !slices.Contains(analyzeOptions, o.Name):
+			return pgerr.New(pgerr.SyntaxError, "unrecognized %s option \"%s\"", v.tag, o.Name).At(ast.Character(v.text, min(o.Pos(), len(v.text))))
+		case o.Name == "only_database_stats" && !switchedOff(o.Arg) && t.Rels != nil:
+			return pgerr.New(pgerr.FeatureNotSupported, "ONLY_DATABASE_STATS cannot be specified with a list of tables")
+		case o.Name != "buffer_usage_limit":
+		case v.mode == locks.AccessExclusive && !v.analyze:
+			return pgerr.New(pgerr.FeatureNotSupported, "BUFFER_USAGE_LIMIT cannot be specified for VACUUM FULL")
+		default:
+			if kB, ok := settings.Kilobytes(fmt.Sprint(o.Arg)); !ok || kB != 0 && kB < limitMin || kB > limitMax {
+				return pgerr.New(pgerr.InvalidParameterValue, "BUFFER_USAGE_LIMIT option must be 0 or between %d kB and %d kB", limitMin, limitMax)
+			}
+		}
+	}
+	return nil
+}
+
 // switchedOff tells whether the argument of an option is false.
 func switchedOff(arg ast.DefArg) bool {
 	word, _ := arg.(ast.DefString)
@@ -199,10 +233,15 @@ func (v *vacuuming) tables(ctx context.Context, list []ast.VacuumRel) (tables, n
 			if err != nil {
 				return err
 			}
-			family = cat.Family(rel)
+			if family = cat.Family(rel); item.Rel.Only {
+				family = family[:1]
+			}
 			return checkVacuumColumns(rel, item.Columns, v.analyze)
 		}); err != nil {
 			return nil, nil, err
+		}
+		if item.Rel.Only && family[0].Key != nil && v.tag == "VACUUM" {
+			v.notice(warning(pgerr.Warning, "VACUUM ONLY of partitioned table \"%s\" has no effect", family[0].Name), v.reply)
 		}
 		for _, table := range family { // each partition has an owner of its own
 			if v.mayVacuum(table) {

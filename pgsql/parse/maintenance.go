@@ -105,11 +105,11 @@ func (p *parser) maintenanceStmt() ast.Stmt {
 	default:
 		s.Options = p.option(s.Options, kwVerbose)
 	}
-	if !p.tok.kind.isColID() {
+	if !p.tok.kind.isColID() && !p.at(kwOnly) {
 		return s
 	}
 	for {
-		s.Rels = append(s.Rels, ast.VacuumRel{Rel: p.qualifiedName(), Columns: p.optParenNames()})
+		s.Rels = append(s.Rels, ast.VacuumRel{Rel: p.relationExpr(), Columns: p.optParenNames()})
 		if !p.accept(',') {
 			return s
 		}

@@ -103,6 +103,12 @@ var unitFactors = map[string]float64{
 
 func (p *Parameter) isTime() bool { return p.Unit == "ms" || p.Unit == "s" || p.Unit == "min" }
 
+// Kilobytes reads an amount of memory as a parameter does.
+func Kilobytes(text string) (kB int64, ok bool) {
+	value, err := (&Parameter{Kind: Integer, Unit: "kB", Max: maxInt}).canonicalNumber(text)
+	return integer(value), err == nil
+}
+
 func (p *Parameter) canonicalNumber(value string) (string, error) {
 	trimmed := strings.TrimSpace(value)
 	end := len(trimmed)
