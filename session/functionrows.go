@@ -108,7 +108,7 @@ func (s *functions) listSettings([]types.Value) []builtin.Row {
 	for _, p := range all {
 		value, _ := s.client.Settings().Get(p.Name)
 		reset, _ := s.defaults.Get(p.Name)
-		if isMode(p.Name) {
+		if settings.IsMode(p.Name) {
 			value, _ = (*Session)(s).mode(p.Name)
 		}
 		source := "default"

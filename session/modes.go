@@ -2,11 +2,6 @@ package session
 
 import "polyreme/pgsql/parse/ast"
 
-// isMode tells whether a parameter is a mode of the transaction in progress.
-func isMode(name string) bool {
-	return name == "transaction_isolation" || name == "transaction_read_only" || name == "transaction_deferrable"
-}
-
 var isolationNames = map[ast.Isolation]string{
 	ast.ReadUncommitted: "read uncommitted", ast.ReadCommitted: "read committed",
 	ast.RepeatableRead: "repeatable read", ast.Serializable: "serializable",

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/settings"
@@ -75,10 +76,12 @@ func (s *Session) assign(name, value string, isDefault, local bool, r *pgwire.Re
 // transaction.
 func (s *Session) assignTransaction(name, value string, isDefault bool) (handled bool, err error) {
 	name = strings.ToLower(name)
-	if !isMode(name) {
+	if !settings.IsMode(name) {
 		return false, nil
 	}
-	if isDefault || s.client.Tx() == nil {
+	if isDefault && s.client.Settings().Level.Has(level.Parameters) {
+		return true, pgerr.New(pgerr.FeatureNotSupported, "parameter \"%s\" cannot be reset", name)
+	} else if isDefault || s.client.Tx() == nil {
 		return true, nil
 	}
 	checked, err := s.client.Settings().With(name, value)
@@ -134,7 +137,7 @@ func (s *Session) setModes(t *ast.VariableSetStmt, r *pgwire.Reply) error {
 
 // setting is SHOW name.
 func (s *Session) setting(name string) (string, error) {
-	if lower := strings.ToLower(name); isMode(lower) {
+	if lower := strings.ToLower(name); settings.IsMode(lower) {
 		return s.mode(lower)
 	}
 	return s.client.Settings().Show(name)

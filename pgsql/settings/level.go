@@ -51,11 +51,15 @@ func (p *Parameter) existsAt(l level.Level) bool {
 
 // at returns the parameter as pg_settings describes it at a level.
 func (p *Parameter) at(l level.Level) *Parameter {
-	if p.byLevel == nil {
+	if p.byLevel == nil && (p.Unit == "" || !l.Has(level.Parameters)) {
 		return p
 	}
 	described := *p
-	always(p.byLevel(l))(&described)
+	if described.rangeHasUnit = l.Has(level.Parameters); p.byLevel != nil {
+		always(p.byLevel(l))(&described)
+	} else if p.Name == "maintenance_work_mem" {
+		described.Min = 64
+	}
 	return &described
 }
 

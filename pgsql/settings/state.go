@@ -196,7 +196,7 @@ func (s *State) With(name, value string) (*State, error) {
 		if err := p.settable(); err != nil {
 			return nil, err
 		}
-		canonical, err := p.canonical(value)
+		canonical, err := p.at(s.Level).canonical(value)
 		if err == nil && p.Name == "DateStyle" {
 			canonical, err = p.canonical(completeDateStyle(value, s.Env.DateOutput, s.Env.DateOrder))
 		}

@@ -65,7 +65,8 @@ type Parameter struct {
 	since   level.Level              // the first level that has it
 	byLevel func(level.Level) string // gives its value; nil where that does not follow from the level
 
-	octal bool // shown in base 8
+	octal        bool // shown in base 8
+	rangeHasUnit bool // the error for a value outside of its range has the unit after each number
 	// supported are the values that this server has of those that PostgreSQL
 	// has, nil for all.
 	supported []string
@@ -182,4 +183,9 @@ func All(at level.Level) []*Parameter {
 		}
 	}
 	return all
+}
+
+// IsMode tells whether a parameter is a mode of the transaction in progress.
+func IsMode(name string) bool {
+	return name == "transaction_isolation" || name == "transaction_read_only" || name == "transaction_deferrable"
 }

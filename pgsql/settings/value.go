@@ -39,6 +39,9 @@ func (p *Parameter) canonical(value string) (string, error) {
 	kept, err := p.parse(value)
 	if err == nil && p.supported != nil && !slices.Contains(p.supported, kept) {
 		e := pgerr.Unsupported("parameter %q cannot be %q", p.Name, kept)
+		if p.Name == "default_with_oids" {
+			e.Message = "tables declared WITH OIDS are not supported"
+		}
 		if len(p.supported) > 0 {
 			e.Hint = "Supported: " + strings.Join(p.supported, ", ") + "."
 		}
@@ -147,8 +150,11 @@ func (p *Parameter) canonicalNumber(value string) (string, error) {
 		if p.Unit != "" {
 			suffix = " " + p.Unit
 		}
-		return "", pgerr.New(pgerr.InvalidParameterValue, "%s%s is outside the valid range for parameter %q (%s .. %s)",
-			p.number(n), suffix, p.Name, p.number(p.Min), p.number(p.Max))
+		least, most := p.number(p.Min), p.number(p.Max)
+		if p.rangeHasUnit {
+			least, most = least+suffix, most+suffix
+		}
+		return "", pgerr.New(pgerr.InvalidParameterValue, "%s%s is outside the valid range for parameter %q (%s .. %s)", p.number(n), suffix, p.Name, least, most)
 	}
 	if p.Kind == Integer {
 		return strconv.FormatInt(int64(n), 10), nil

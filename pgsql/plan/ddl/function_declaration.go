@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/extension"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/deparse"
@@ -356,10 +357,16 @@ func (d *Planner) functionConfig(f *catalog.Function, s *ast.VariableSetStmt) {
 				d.failf(-1, pgerr.InvalidParameterValue, "role \"%s\" does not exist", value)
 			}
 		}
+	} else if settings.IsMode(strings.ToLower(s.Name)) && d.names.Catalog.Level.Has(level.Parameters) {
+		d.failf(-1, pgerr.FeatureNotSupported, "parameter \"%s\" cannot be set locally in functions", s.Name)
 	} else if !unset {
 		state, err := settings.New().AtLevel(d.names.Catalog.Level).With(s.Name, value)
 		if d.names.Check(-1, err); state.Env.OwnTextConfig != "" {
-			if _, err := d.names.Catalog.DefaultTextConfig(value, d.names.Options.SearchPath); !d.names.Options.SkipBodies { // a dump has it later
+			_, err := d.names.Catalog.DefaultTextConfig(value, d.names.Options.SearchPath)
+			if err != nil {
+				d.names.Notice(pgerr.UndefinedObject, "text search configuration \"%s\" does not exist", value)
+			}
+			if !d.names.Options.SkipBodies { // a dump has it later
 				d.names.Check(-1, err)
 			}
 		}
