@@ -9,6 +9,7 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/settings"
@@ -87,10 +88,11 @@ func (s *Session) enterFunction(ctx context.Context, atomic bool) (h *functionHo
 
 // inBlock tells whether other statements may follow in the transaction, as they do in a function.
 func (s *Session) inBlock() bool {
-	if s.calls.depth > 0 && s.client.Tx() == nil {
+	followed := s.calls.depth > 0 || s.pipelined && s.client.Settings().Level.Has(level.Pipelines)
+	if followed && s.client.Tx() == nil {
 		s.client.Begin(txn.Implicit)
 	}
-	return s.calls.depth > 0 || s.client.InBlock()
+	return followed || s.client.InBlock()
 }
 
 var _ builtin.FunctionCaller = (*functions)(nil)

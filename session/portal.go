@@ -256,6 +256,7 @@ func (s *Session) Execute(ctx context.Context, name string, rowsMax uint32, last
 			p.running = true
 			err = txn.Failure(limited, s.execute(limited, p, int64(rowsMax), last, r))
 			p.running, p.failed = false, err != nil
+			s.pipelined = p.Plan != nil && !isTransactionControl(p.Plan.Raw.Stmt)
 		}
 		if p.finished || err != nil {
 			s.batchBegan = time.Time{}

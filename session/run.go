@@ -218,7 +218,7 @@ func (s *Session) Sync(ctx context.Context, r *pgwire.Reply) error {
 	defer s.report(r)
 	defer s.client.Idle()
 	defer s.forgetText()
-	s.batchBegan = time.Time{}
+	s.batchBegan, s.pipelined = time.Time{}, false
 	switch tx := s.client.Tx(); {
 	case tx == nil:
 		s.dropPortals()

@@ -38,6 +38,7 @@ type Session struct {
 
 	text       string    // what the client has sent last; a long one only while it runs
 	batchBegan time.Time // timeBatch; zero between statements
+	pipelined  bool      // a statement has run since the last Sync, in the transaction of the next one
 
 	calls    calls
 	activity activity

@@ -24,7 +24,7 @@ func (s *Session) Query(ctx context.Context, sql string, r *pgwire.Reply) error 
 	sql, err := decodeText(s.client.Settings().Encoding, sql)
 	s.begins(sql)
 	s.followLevel(ctx)
-	s.batchBegan = time.Time{}
+	s.batchBegan, s.pipelined = time.Time{}, false
 	delete(s.statements, "") // a simple query ends the unnamed statement and portal
 	s.ClosePortal("")
 	if err == nil {

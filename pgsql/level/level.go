@@ -51,6 +51,8 @@ const (
 	PublishedGenerated = V18
 	// Subscribers: a new subscription changes each table as its owner (run_as_owner = false), and has streaming = parallel.
 	Subscribers = V18
+	// Pipelines: from the second statement before a Sync on, the transaction is a block, in which SET LOCAL and LOCK work.
+	Pipelines = V18
 	// InfiniteResults: the difference to an infinite timestamp, and an interval times infinity, are infinite intervals and no errors.
 	InfiniteResults = V18
 	// Inheritance: a partition shares the identity columns of its table, a child has its own expression for a generated column, and a
