@@ -121,7 +121,11 @@ func (p *parser) createConversion(isDefault bool) ast.Stmt {
 
 // createStatistics parses CREATE STATISTICS after its word.
 func (p *parser) createStatistics() ast.Stmt {
-	s := &ast.CreateStatsStmt{IfNotExists: p.ifNotExists(), Name: p.anyName(), Kinds: p.optParenNames()}
+	s := &ast.CreateStatsStmt{IfNotExists: p.ifNotExists()}
+	if s.IfNotExists || !p.at('(') && !p.at(kwOn) {
+		s.Name = p.anyName()
+	}
+	s.Kinds = p.optParenNames()
 	p.expect(kwOn)
 	for more := true; more; more = p.accept(',') {
 		s.Keys = append(s.Keys, p.indexKey())
@@ -138,7 +142,9 @@ func (p *parser) alterStatistics() ast.Stmt {
 		return p.alterDefined(ast.ObjectStatistics, s.Name, nil)
 	}
 	p.expectAll(kwSet, kwStatistics)
-	s.Target = p.signedInt()
+	if s.Target = -1; !p.accept(kwDefault) {
+		s.Target = p.signedInt()
+	}
 	return s
 }
 

@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -28,14 +30,24 @@ func (d *Planner) CreateStatistics(s *ast.CreateStatsStmt) *Change {
 	} else if !ok {
 		d.failf(-1, pgerr.FeatureNotSupported, "CREATE STATISTICS only supports relation names in the FROM clause")
 	}
-	r, rv := d.names.NamedRelation(lookup.WithoutPlace(from)), RangeVarOf(s.Name)
+	r := d.names.NamedRelation(lookup.WithoutPlace(from))
 	if r.Kind != catalog.KindTable && r.Kind != catalog.KindMatview {
 		d.fail(-1, r.NotFor(pgerr.WrongObjectType, "cannot define statistics for relation \"%s\"", r.Name))
 	}
 	if r.System {
 		d.failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", r.Name)
 	}
-	x := catalog.Entity{Class: catalog.PgStatisticExtOID, Name: rv.Name, Schema: d.schemaFor(rv.Schema, rv.Name, -1).OID, Owner: d.names.Role().OID}
+	x := catalog.Entity{Class: catalog.PgStatisticExtOID, Schema: r.Schema, Owner: d.names.Role().OID}
+	if s.Name != nil {
+		rv := RangeVarOf(s.Name)
+		x.Name, x.Schema = rv.Name, d.schemaFor(rv.Schema, rv.Name, -1).OID
+	} else {
+		var keys []string
+		for _, key := range s.Keys {
+			keys = append(keys, cmp.Or(key.Name, "expr"))
+		}
+		x.Name = d.statisticsName(r, keys, nil)
+	}
 	if d.names.Catalog.Rival(&x) != nil {
 		if !s.IfNotExists {
 			d.failf(-1, pgerr.DuplicateObject, "statistics object \"%s\" already exists", x.Name)
@@ -58,6 +70,7 @@ func (d *Planner) statisticsKeys(def *catalog.Statistics, r *catalog.Relation, k
 	for _, key := range keys {
 		name := key.Name
 		if key.Expr != nil {
+			d.checkStatisticsColumns(r, key.Expr)
 			x := d.analyzer.ResolveUnknown(d.analyzer.ExprIn(d.analyzer.RelationScope(r), key.Expr, analyze.InIndex))
 			v, plain := x.(*tree.Var)
 			if !plain {
@@ -66,9 +79,7 @@ func (d *Planner) statisticsKeys(def *catalog.Statistics, r *catalog.Relation, k
 			}
 			name = v.Entry.Columns[v.Col].Name
 		}
-		if analyze.IsSystemColumn(name) {
-			d.failf(-1, pgerr.FeatureNotSupported, "statistics creation on system columns is not supported")
-		}
+		d.checkStatisticsColumn(r, name)
 		c := d.indexColumn(r, name)
 		if types.Unordered(c.Type) {
 			d.failf(-1, pgerr.FeatureNotSupported, "column \"%s\" cannot be used in statistics because its type %s has no default btree operator class", name, d.typeText(c.Type))
@@ -76,6 +87,35 @@ func (d *Planner) statisticsKeys(def *catalog.Statistics, r *catalog.Relation, k
 		def.Columns = append(def.Columns, c.Num)
 	}
 	slices.Sort(def.Columns)
+}
+
+// checkStatisticsColumns is checkStatisticsColumn for those of an expression.
+func (d *Planner) checkStatisticsColumns(r *catalog.Relation, x ast.Expr) {
+	deparse.VisitNodes(x, func(n any) bool {
+		if ref, ok := n.(*ast.ColumnRef); ok && len(ref.Names) > 0 {
+			d.checkStatisticsColumn(r, ref.Names[len(ref.Names)-1])
+		}
+		return true
+	})
+}
+
+func (d *Planner) checkStatisticsColumn(r *catalog.Relation, name string) {
+	if analyze.IsSystemColumn(name) {
+		d.failf(-1, pgerr.FeatureNotSupported, "statistics creation on system columns is not supported")
+	} else if c := r.Column(name); c != nil && c.Generated == catalog.Virtual {
+		d.failf(-1, pgerr.FeatureNotSupported, "statistics creation on virtual generated columns is not supported")
+	}
+}
+
+// statisticsName returns a name for statistics on some keys of a table, which neither its schema nor taken has.
+func (d *Planner) statisticsName(r *catalog.Relation, keys, taken []string) string {
+	stem := r.Name + "_" + strings.Join(keys, "_")
+	stem = strings.ToValidUTF8(stem[:min(len(stem), 55)], "") + "_stat" // with room for a number
+	x := catalog.Entity{Class: catalog.PgStatisticExtOID, Name: stem, Schema: r.Schema}
+	for n := 1; d.names.Catalog.Rival(&x) != nil || slices.Contains(taken, x.Name); n++ {
+		x.Name = stem + strconv.Itoa(n)
+	}
+	return x.Name
 }
 
 func (d *Planner) statisticsKinds(def *catalog.Statistics, asked []string) {
@@ -156,17 +196,14 @@ func (t *alteration) dropStatisticsOf(c *catalog.Column) {
 func (d *Planner) copyStatistics(to, from *catalog.Relation, comments bool) {
 	var taken []string
 	for _, x := range d.names.Catalog.StatisticsOf(from.OID) {
-		def, name := *x.Statistics(), to.Name
+		def := *x.Statistics()
+		var keys []string
 		for _, num := range def.Columns {
-			name += "_" + from.ColumnByNum(num).Name
+			keys = append(keys, from.ColumnByNum(num).Name)
 		}
-		name += strings.Repeat("_expr", len(def.Exprs))
-		name = strings.ToValidUTF8(name[:min(len(name), 55)], "") + "_stat" // with room for a number
+		name := d.statisticsName(to, append(keys, slices.Repeat([]string{"expr"}, len(def.Exprs))...), taken)
 		def.Table, def.Columns, def.Target = to.OID, to.Renumber(from, def.Columns), -1
 		own := catalog.Entity{Class: x.Class, Name: name, Schema: to.Schema, Owner: to.Owner, Definition: &def}
-		for n := 1; d.names.Catalog.Rival(&own) != nil || slices.Contains(taken, own.Name); n++ {
-			own.Name = name + strconv.Itoa(n)
-		}
 		taken = append(taken, own.Name)
 		if made, text := d.Edit.NewEntity(own), d.names.Catalog.Comment(x.Class, x.OID, 0); comments && text != "" {
 			d.Edit.SetComment(x.Class, made.OID, 0, text)
