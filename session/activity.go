@@ -117,6 +117,7 @@ const (
 	SignalNone      Signal = iota // asks whether there is somebody
 	SignalCancel                  // SIGINT: ends the statement
 	SignalTerminate               // SIGTERM: ends the session
+	SignalReset                   // has no counterpart: sets the counts of the session to zero
 )
 
 // Signal gives a signal to the session with a PID. It tells whether that is on this node.
@@ -127,6 +128,8 @@ func (m *Manager) Signal(pid int64, signal Signal) bool {
 		return false
 	case signal == SignalTerminate:
 		(*host)(s).Terminate(errTerminated)
+	case signal == SignalReset:
+		s.resetPages()
 	case signal == SignalCancel && s.start.Cancel != nil:
 		s.start.Cancel()
 	}

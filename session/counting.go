@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"polyreme/pgsql/catalog"
@@ -21,6 +22,9 @@ type counting struct {
 	until   int64 // up to when its time is
 	callees time.Duration
 	seen    *seenCounts // as its transaction sees them, or nil
+
+	pages      pageCounts
+	pagesReset atomic.Int64 // when these were last set to zero; 0 for never
 }
 
 // countTime counts the time since the last change of the session's state.
@@ -64,6 +68,8 @@ func (s *Session) handInCounts() {
 		s.countTransaction(!s.counting.failed)
 	}
 	s.counting.failed = false
+	s.counting.pages.add(&s.client.Usage().Counts)
+	s.manager.nodeCounts.pages.add(&s.client.Usage().Counts)
 	s.manager.Counts.Take(s.datid, s.client.Usage())
 }
 

@@ -23,6 +23,8 @@ var lists = map[string]func(f *functions, args []types.Value) []builtin.Row{
 	"pg_prepared_statement":     (*functions).listPrepared,
 	"pg_prepared_xact":          (*functions).listTransactions,
 	"pg_stat_get_activity":      (*functions).listActivity,
+	"pg_stat_get_io":            (*functions).listIO,
+	"pg_stat_get_backend_io":    (*functions).listBackendIO,
 	"pg_stat_get_progress_info": (*functions).listProgress,
 	"pg_stat_get_wal_senders":   (*functions).listSenders,
 	"pg_stat_get_subscription":  (*functions).listWorkers,

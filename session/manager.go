@@ -48,9 +48,10 @@ type Config struct {
 type Manager struct {
 	config Config
 	*database.Registry
-	started time.Time
-	counted querystats.Table
-	workers *subscription.Supervisor
+	started    time.Time
+	counted    querystats.Table
+	nodeCounts nodeCounts
+	workers    *subscription.Supervisor
 
 	mu       sync.Mutex // guards sessions
 	sessions map[*Session]struct{}

@@ -168,29 +168,27 @@ func (f *functions) archiverRecord() types.Value {
 	if f.manager.config.Log != nil {
 		a = f.manager.config.Log.Archived()
 	}
+	c, since := f.manager.countedSinceReset("archiver")
 	var last types.Value
 	if a.Index != 0 {
 		last = types.TextValue(fmt.Sprintf("%024X", a.Index))
 	}
-	return types.TextBytes(record{}.with("archived_count", types.Int8OID, types.IntValue(int64(a.Index))).
+	return types.TextBytes(record{}.with("archived_count", types.Int8OID, types.IntValue(c[0])).
 		with("last_archived_wal", types.TextOID, last).with("last_archived_time", types.TimestamptzOID, timeValue(a.Time)).
-		with("failed_count", types.Int8OID, types.IntValue(a.Failures)).
+		with("failed_count", types.Int8OID, types.IntValue(c[1])).
 		with("last_failed_wal", types.TextOID, types.Value{}).with("last_failed_time", types.TimestamptzOID, timeValue(a.FailingSince)).
-		with("stats_reset", types.TimestamptzOID, timeValue(f.manager.started)))
+		with("stats_reset", types.TimestamptzOID, since))
 }
 
 // logRecord is pg_stat_get_wal().
 func (f *functions) logRecord() types.Value {
-	var entries, bytes, writes int64
-	var took time.Duration
-	if f.manager.config.Log != nil {
-		entries, bytes, writes, took = f.manager.config.Log.Appended()
-	}
+	c, since := f.manager.countedSinceReset("wal")
+	entries, bytes, writes, took := c[0], c[1], c[2], time.Duration(c[3])
 	size, _ := types.ParseText(types.NumericOID, -1, strconv.AppendInt(nil, bytes, 10), nil) // each integer is one
 	zero := types.IntValue(0)
 	return types.TextBytes(record{}.with("wal_records", types.Int8OID, types.IntValue(entries)).with("wal_fpi", types.Int8OID, zero).
 		with("wal_bytes", types.NumericOID, size).with("wal_buffers_full", types.Int8OID, zero).
 		with("wal_write", types.Int8OID, types.IntValue(writes)).with("wal_sync", types.Int8OID, types.IntValue(writes)).
 		with("wal_write_time", types.Float8OID, types.FloatValue(0)).with("wal_sync_time", types.Float8OID, types.FloatValue(1000*took.Seconds())).
-		with("stats_reset", types.TimestamptzOID, timeValue(f.manager.started)))
+		with("stats_reset", types.TimestamptzOID, since))
 }

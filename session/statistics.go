@@ -6,7 +6,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 	"polyreme/service/cumulative"
 )
 
@@ -61,7 +60,9 @@ var (
 // callStatistics runs a function whose name begins with "pg_stat_".
 func (f *functions) callStatistics(function string, args []types.Value) (types.Value, error) {
 	name, gets := strings.CutPrefix(function, "pg_stat_get_")
-	if !gets {
+	if function == "pg_stat_have_stats" {
+		return f.hasStatistics(string(args[0].Bytes), uint32(args[1].Int64()), uint32(args[2].Int64()))
+	} else if !gets {
 		return types.TextValue(""), f.resetStatistics(function, args)
 	} else if len(args) == 0 {
 		return f.ofNode(name), nil
@@ -74,6 +75,26 @@ func (f *functions) callStatistics(function string, args []types.Value) (types.V
 		return f.ofObject(name, oid, f.ownCounts)
 	}
 	return f.ofObject(name, oid, f.summedCounts)
+}
+
+// hasStatistics is pg_stat_have_stats. It knows the objects of the session's database only.
+func (f *functions) hasStatistics(kind string, database, oid uint32) (types.Value, error) {
+	cat, _ := (*Session)(f).authority()
+	switch strings.ToLower(kind) {
+	case "archiver", "bgwriter", "checkpointer", "io", "wal":
+		return types.BoolValue(true), nil
+	case "slru", "replslot", "backend":
+		return types.BoolValue(false), nil
+	case "database":
+		return types.BoolValue(oid == 0 && cat.DatabaseByOID(database) != nil), nil
+	case "relation":
+		return types.BoolValue(database == f.datid && cat.Function(oid) == nil && (isCounted(cat, oid) || isCounted(f.db.Catalogs.Last(), oid))), nil
+	case "function":
+		return types.BoolValue(database == f.datid && f.summedCounts(oid)[cumulative.Calls] > 0), nil
+	case "subscription":
+		return types.BoolValue(cat.Entity(oid) != nil && cat.Entity(oid).Subscription() != nil), nil
+	}
+	return types.Value{}, pgerr.New(pgerr.InvalidParameterValue, "invalid statistics kind: \"%s\"", kind)
 }
 
 // summedCounts are those of all nodes. An object has none once its DROP is committed, though the nodes forget them later.
@@ -192,9 +213,11 @@ func (f *functions) ofNode(name string) types.Value {
 		}
 		return types.Value{}
 	case "bgwriter_stat_reset_time":
-		return types.IntValue(raftlog.Microseconds(f.manager.started))
+		_, since := f.manager.countedSinceReset("checkpointer")
+		return since
 	case "bgwriter_requested_checkpoints":
-		return types.IntValue(int64(f.manager.First.Store.Stats().Checkpoints))
+		c, _ := f.manager.countedSinceReset("checkpointer")
+		return types.IntValue(c[0])
 	}
 	return counterValue(name, nil, nil)
 }
@@ -203,8 +226,11 @@ func (f *functions) resetStatistics(function string, args []types.Value) error {
 	f.counting.seen = nil
 	switch {
 	case function == "pg_stat_clear_snapshot", function == "pg_stat_force_next_flush": // each transaction flushes
+	case function == "pg_stat_reset_slru": // pg_stat_slru has no rows
 	case function == "pg_stat_reset_shared":
-		return pgerr.Unsupported("the statistics of a node cannot be reset").WithHint("They count from its start.")
+		return f.manager.resetNodeCounts(string(args[0].Bytes))
+	case function == "pg_stat_reset_backend_stats":
+		f.manager.signal(f.client.Running(), args[0].Int64(), SignalReset)
 	case len(args) == 0:
 		f.manager.Counts.Reset(f.client.Running(), f.datid, 0)
 	case args[0].Int64() != 0:

@@ -21,6 +21,7 @@ func registerCumulative(r *registry) {
 	}
 	registerCalled(r, 0, "pg_stat_get_db_numbackends", "pg_stat_get_archiver", "pg_stat_get_wal", "pg_stat_get_wal_receiver", "pg_stat_clear_snapshot", "pg_stat_force_next_flush",
 		"pg_stat_reset", "pg_stat_reset_shared", "pg_stat_reset_single_table_counters", "pg_stat_reset_single_function_counters",
+		"pg_stat_reset_slru", "pg_stat_reset_backend_stats", "pg_stat_have_stats",
 		"pg_current_wal_lsn", "pg_current_wal_insert_lsn", "pg_current_wal_flush_lsn", "pg_tablespace_size_oid", "pg_tablespace_size_name")
 	r.native("(CASE WHEN $1 IS NOT NULL THEN 0 END)", "xid_age", "mxid_age") // nothing wraps round
 	// Temporary files have no names.

@@ -47,6 +47,8 @@ var listed = map[string]string{
 	"pg_prepared_statement":               "",
 	"pg_prepared_xact":                    "",
 	"pg_stat_get_activity":                "$1",
+	"pg_stat_get_io":                      "",
+	"pg_stat_get_backend_io":              "$1",
 	"pg_stat_get_progress_info":           "$1",
 	"pg_stat_get_wal_senders":             "",
 	"pg_ls_waldir":                        "",

@@ -79,6 +79,15 @@ var viewColumns = map[string]string{
 	"pg_stat_subscription.worker_type":         "CASE WHEN relid IS NOT NULL THEN 'table synchronization' WHEN pid IS NOT NULL THEN 'apply' END",
 }
 
+// viewSources are where the rows of new views come from. The wait events are those that pg_stat_activity shows here.
+var viewSources = map[string]string{
+	"pg_stat_io": "pg_stat_get_io() v",
+	"pg_wait_events": `(VALUES ('Client', 'ClientRead', 'Waiting for the next message of the client'),
+		('IPC', 'SyncRep', 'Waiting for a majority of the nodes to store a write'), ('Lock', 'advisory', 'Waiting for an advisory lock'),
+		('Lock', 'relation', 'Waiting for the lock of a table or a key'), ('Lock', 'transactionid', 'Waiting for another transaction to end'),
+		('Timeout', 'PgSleep', 'Waiting in pg_sleep')) v(type, name, description)`,
+}
+
 // system18 returns the relations of the system that are new or different at level 18, by OID.
 var system18 = sync.OnceValue(func() map[uint32]*Relation {
 	s, all := loadSystem(), map[uint32]*Relation{}
@@ -131,13 +140,15 @@ func (r *Relation) queryOver(was *Relation) string {
 	var list, old []string
 	for _, c := range r.Columns {
 		value := cmp.Or(viewColumns[r.Name+"."+c.Name], nothingCounted(c))
-		if was != nil && was.Column(c.Name) != nil {
+		if viewSources[r.Name] != "" || was != nil && was.Column(c.Name) != nil {
 			value = "v." + QuoteIdent(c.Name)
 		}
 		list = append(list, value+" AS "+QuoteIdent(c.Name))
 	}
 	query := " SELECT " + strings.Join(list, ", ")
-	if was == nil {
+	if viewSources[r.Name] != "" {
+		return query + " FROM " + viewSources[r.Name]
+	} else if was == nil {
 		return query
 	}
 	for _, c := range was.Columns {

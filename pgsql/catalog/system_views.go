@@ -11,7 +11,7 @@ import (
 // and extended statistics. They have no rows.
 var vacantViews = strings.Fields(`pg_backend_memory_contexts pg_config pg_file_settings
 	pg_shmem_allocations pg_stat_replication_slots pg_stat_slru pg_stats_ext pg_stats_ext_exprs
-	pg_aios pg_shmem_allocations_numa pg_stat_io pg_wait_events`)
+	pg_aios pg_shmem_allocations_numa`)
 
 // idleViews have one row, in which nothing has been counted.
 var idleViews = []string{"pg_stat_recovery_prefetch"}
