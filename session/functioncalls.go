@@ -69,6 +69,8 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return f.inTransaction(func(h *functionHost) (types.Value, error) { return h.hasLargeObjectPrivilege(cloned(args)) })
 	case "pg_trigger_depth":
 		return types.IntValue(int64(f.calls.triggers)), nil
+	case "polyreme_result_types":
+		return f.resultTypes(string(args[0].Bytes)), nil
 	case "polyreme_version":
 		return types.TextValue(f.manager.config.Release), nil
 	}

@@ -156,6 +156,19 @@ func (s *functions) listPrepared([]types.Value) []builtin.Row {
 	return rows
 }
 
+// resultTypes returns the types of the columns of a prepared statement, or NULL if it gives no rows.
+func (s *functions) resultTypes(name string) types.Value {
+	st := s.statements[name]
+	if st == nil || st.plan == nil || st.plan.Result == nil {
+		return types.Value{}
+	}
+	var oids []types.Value
+	for _, c := range st.plan.Result {
+		oids = append(oids, types.IntValue(int64(c.Type)))
+	}
+	return new(types.NewArray(oids)).Value()
+}
+
 func (s *functions) listCursors([]types.Value) []builtin.Row {
 	rows := make([]builtin.Row, 0, len(s.cursors))
 	for _, name := range slices.Sorted(maps.Keys(s.cursors)) {

@@ -147,7 +147,7 @@ func registerCalls(r *registry) {
 	r.support(CurrentOf.Name, true, bySession(CurrentOf.Name))
 	registerCalled(r, 0, "pg_sleep", "pg_sleep_for(interval)", "pg_sleep_until(timestamptz)", "pg_cancel_backend", "pg_terminate_backend",
 		"pg_database_size_oid", "pg_database_size_name", "pg_reload_conf", "pg_export_snapshot", "pg_blocking_pids",
-		"pg_isolation_test_session_is_blocked", "polyreme_version", "pg_create_restore_point")
+		"pg_isolation_test_session_is_blocked", "polyreme_version", "polyreme_result_types", "pg_create_restore_point")
 	registerCalled(r, effect.Calls, "pg_restore_relation_stats", "pg_restore_attribute_stats", "pg_clear_relation_stats", "pg_clear_attribute_stats")
 	r.byKey["pg_restore_relation_stats"].template, r.byKey["pg_restore_attribute_stats"].template = "@*", "@*" // each argument comes after its type
 	registerCalled(r, effect.Calls, "pg_trigger_depth", "be_lo_creat", "be_lo_create", "be_lo_from_bytea", "be_lo_open", "be_lo_close",

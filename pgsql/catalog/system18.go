@@ -63,6 +63,7 @@ var derivedColumns = map[string]struct {
 var viewColumns = map[string]string{
 	"pg_hba_file_rules.rule_number":            "row_number() OVER (ORDER BY line_number)::integer",
 	"pg_ident_file_mappings.map_number":        "row_number() OVER (ORDER BY line_number)::integer",
+	"pg_prepared_statements.result_types":      "polyreme_result_types(name)",
 	"pg_replication_slots.conflicting":         "false",
 	"pg_replication_slots.failover":            "false",
 	"pg_replication_slots.invalidation_reason": "CASE wal_status WHEN 'lost' THEN 'wal_removed' END",
