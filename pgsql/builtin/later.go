@@ -15,7 +15,7 @@ import (
 func registerLater(r *registry) {
 	for _, register := range []func(*registry){
 		registerUUIDVersions, registerRandom, registerArrayOrders, registerSpecialFunctions, registerInputTests, registerZonedArithmetic,
-		registerLaterTexts, registerJSONConstructors, registerJSONQueries, registerJSONTable,
+		registerLaterTexts, registerJSONConstructors, registerJSONQueries, registerJSONTable, registerLaterAdministration,
 	} {
 		register(r)
 	}
