@@ -12,6 +12,7 @@ import (
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -55,6 +56,8 @@ func (d *Planner) namedIn(n any) (all []catalog.Named) {
 			if r := cat.Resolve([]string{rv.Schema}, rv.Name); r != nil {
 				note(catalog.PgClassOID, r.OID)
 			}
+		} else if r := d.sequenceOfCall(n); r != nil {
+			note(catalog.PgClassOID, r.OID)
 		} else if call, ok := n.(*ast.FuncCall); ok && len(call.Name) == 2 && cat.Schema(call.Name[0]) != nil {
 			for _, f := range cat.FunctionsNamed(cat.Schema(call.Name[0]).OID, call.Name[1]) {
 				note(catalog.PgProcOID, uint32(f.OID))
@@ -63,6 +66,21 @@ func (d *Planner) namedIn(n any) (all []catalog.Named) {
 		return true
 	})
 	return all
+}
+
+// sequenceOfCall returns the sequence that a node names by a constant, if the node is a call of nextval or its kin. Else it returns nil.
+func (d *Planner) sequenceOfCall(n any) *catalog.Relation {
+	call, ok := n.(*ast.FuncCall)
+	if !ok || len(call.Args) == 0 || !slices.Contains([]string{"nextval", "currval", "setval"}, call.Name[len(call.Name)-1]) {
+		return nil
+	}
+	name, ok := call.Args[0].(*ast.Const)
+	if !ok || name.Kind != ast.ConstString {
+		return nil
+	}
+	names := catalog.Functions{Current: func() *catalog.Catalog { return d.names.Catalog }, Path: func() []string { return d.names.Options.SearchPath }}
+	oid, _, _ := names.Resolve(types.RegclassOID, name.Text, d.names.Options.SearchPath) // the check of the body reports a fault
+	return d.names.Catalog.RelationByOID(oid)
 }
 
 // calledIn returns the declared functions that a body calls, by the places of their names: others may have the same name. It has

@@ -374,12 +374,12 @@ func (l *Names) functionMissing(call *ast.FuncCall, in []types.OID, names []stri
 	called := slices.Clone(call.Name)
 	_, called[len(called)-1] = catalog.MarkedFunction(called[len(called)-1])
 	sig := typeconv.CallSignature(called, in, names, l.TypeText)
-	if call.Star || len(call.OrderBy) > 0 && !call.WithinGroup {
-		l.Fail(call.Pos(), pgerr.New(pgerr.UndefinedFunction, "function %s does not exist", sig).
-			WithHint("No function matches the given name and argument types. You might need to add explicit type casts."))
+	word := "function"
+	if call == l.Procedure {
+		word = "procedure"
 	}
-	l.Fail(call.Pos(), pgerr.New(pgerr.UndefinedFunction, "function %s does not exist", sig).
-		WithHint("No function matches the given name and argument types. You might need to add explicit type casts."))
+	l.Fail(call.Pos(), pgerr.New(pgerr.UndefinedFunction, "%s %s does not exist", word, sig).
+		WithHint("No %s matches the given name and argument types. You might need to add explicit type casts.", word))
 }
 
 // asCalled is a function with the arguments that a call has: of a procedure the OUT ones, too.

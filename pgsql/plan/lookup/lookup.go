@@ -167,9 +167,10 @@ type Names struct {
 
 	Temporary string // the session's schema of temporary relations, "" for none
 	Found     Findings
-	planning  bool     // a statement, not the text of something in the catalog
-	Source    bool     // the body of a function, which is as the user has written it
-	unseen    []string // the extensions whose operators the text of the catalog does not mean
+	Procedure *ast.FuncCall // that of CALL, or nil
+	planning  bool          // a statement, not the text of something in the catalog
+	Source    bool          // the body of a function, which is as the user has written it
+	unseen    []string      // the extensions whose operators the text of the catalog does not mean
 
 	unpopulated unpopulated
 }
