@@ -138,7 +138,7 @@ func implementations() *registry {
 		registerInputOutput,
 		registerPlanner,
 		registerFormat6,
-		registerSessionSets,
+		registerSessionSets, registerMCVList,
 		registerExtensions,
 		registerOrders, registerInverted, registerNearest, registerXML, registerSnapshots, registerQuerying, registerBRIN,
 	} {

@@ -78,6 +78,7 @@ func (e *Edit) Operations() []Op {
 	}
 	e.addSequences(&w)
 	e.dropStatistics(&w)
+	e.dropGathered(&w)
 	e.addVersions(&w, next)
 	e.addGrants(&w)
 	return w.ops

@@ -10,7 +10,7 @@ import (
 // PgStatisticExtOID is the class of extended statistics.
 const PgStatisticExtOID uint32 = 3381
 
-// Statistics is the definition of extended statistics. It is kept for dumps: none are gathered.
+// Statistics is the definition of extended statistics.
 // https://www.postgresql.org/docs/15/catalog-pg-statistic-ext.html
 type Statistics struct {
 	Table   uint32
@@ -29,6 +29,26 @@ func (x *Entity) Statistics() *Statistics {
 // StatisticsOf returns the extended statistics of a table.
 func (c *Catalog) StatisticsOf(table uint32) []*Entity {
 	return slices.DeleteFunc(c.Entities(PgStatisticExtOID), func(x *Entity) bool { return x.Statistics().Table != table })
+}
+
+// DropGatheredSQL are the statements that delete what ANALYZE has gathered for the statistics object ?1.
+var DropGatheredSQL = []string{"DELETE FROM pg_statistic_ext_data WHERE stxoid = ?1", "DELETE FROM pg_statistic WHERE starelid = ?1"}
+
+// dropGathered forgets what was gathered for statistics objects that are gone, or that may read a column whose type changes.
+func (e *Edit) dropGathered(w *opWriter) {
+	for _, x := range e.base.Entities(PgStatisticExtOID) {
+		def := x.Statistics()
+		retyped := func(c *Column) bool {
+			now := e.relations[def.Table].ColumnByNum(c.Num)
+			return now != nil && !now.Dropped && (now.Type != c.Type || now.Collation != c.Collation) && (def.Exprs != nil || slices.Contains(def.Columns, c.Num))
+		}
+		now, changed := e.entities[x.OID]
+		if changed && now == nil || e.relations[def.Table] != nil && slices.ContainsFunc(e.base.RelationByOID(def.Table).Columns, retyped) {
+			for _, sql := range DropGatheredSQL {
+				w.add(sql, []types.Value{number(x.OID)})
+			}
+		}
+	}
 }
 
 // Needs implements Definition.

@@ -13,6 +13,9 @@ func init() {
 		implement(oid, behaviour{input: asIs, hashed: bytesOut})
 	}
 	implement(PgNodeTreeOID, behaviour{input: asIs, receive: refuseBinary(PgNodeTreeOID)})
+	for _, oid := range []OID{3361, 3402, 5017} { // pg_ndistinct, pg_dependencies and pg_mcv_list, of which only ANALYZE makes values
+		implement(oid, behaviour{input: refuseInput(oid), receive: refuseBinary(oid)})
+	}
 	implement(VarcharOID, behaviour{
 		input: withMods(varcharIn), spelling: "character varying", modifier: textModifier("varchar", varcharIn),
 	})

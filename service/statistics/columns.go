@@ -59,22 +59,32 @@ func jsonArray(numbers []int64) types.Value {
 	return types.TextValue(strings.ReplaceAll(fmt.Sprint(numbers), " ", ","))
 }
 
+// targetOf returns how many common values and steps of a histogram each of some columns gets.
+func targetOf(columns []*catalog.Column) int { return min(targetMax, targetsMax/max(len(columns), 1)) }
+
+// selectSample is the query for the rows of a sample. Each column comes with its size, and is NULL where that is too large.
+func selectSample(table *catalog.Relation, columns []*catalog.Column) string {
+	var list []string
+	for _, c := range columns {
+		list = append(list, fmt.Sprintf("iif(octet_length(%s) > %d, NULL, %[1]s), octet_length(%[1]s)", c.Physical, distribution.ValueBytesMax))
+	}
+	return "SELECT " + strings.Join(list, ", ") + " FROM " + table.Physical + " NOT INDEXED WHERE rowid IN (SELECT value FROM json_each(?1))"
+}
+
 // describe samples a table.
 func describe(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation) (rows int64, _ map[int16]*distribution.Column, _ error) {
 	columns := slices.DeleteFunc(table.LiveColumns(), (*catalog.Column).IsVirtual)
 	columns = columns[:min(len(columns), targetsMax/2)]
-	target := min(targetMax, targetsMax/max(len(columns), 1))
+	target := targetOf(columns)
 	rowids, rows, err := sample(conn, table, target*rowsPerTarget)
 	if err != nil || len(columns) == 0 || rows == 0 {
 		return rows, nil, err
 	}
-	samples, list := make([]distribution.Sample, len(columns)), []string{}
+	samples := make([]distribution.Sample, len(columns))
 	for i, c := range columns {
 		samples[i].Type, samples[i].Order = c.Type, cat.Order(c.Type, c.Collation)
-		list = append(list, fmt.Sprintf("iif(octet_length(%s) > %d, NULL, %[1]s), octet_length(%[1]s)", c.Physical, distribution.ValueBytesMax))
 	}
-	sql := "SELECT " + strings.Join(list, ", ") + " FROM " + table.Physical + " NOT INDEXED WHERE rowid IN (SELECT value FROM json_each(?1))"
-	err = each(conn, sql, rowids, func(column func(int) types.Value) {
+	err = each(conn, selectSample(table, columns), rowids, func(column func(int) types.Value) {
 		for i := range samples {
 			samples[i].Add(column(2*i), int(column(2*i+1).Int64()))
 		}
@@ -89,9 +99,12 @@ func describe(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation) 
 // valueEnv is what the texts of values are written and read with.
 func valueEnv(cat *catalog.Catalog) *types.Env {
 	env := *types.DefaultEnv()
-	names := catalog.Functions{Current: func() *catalog.Catalog { return cat }, Path: func() []string { return []string{"pg_catalog"} }}
-	names.Serve(&env)
+	catalogFunctions(cat).Serve(&env)
 	return &env
+}
+
+func catalogFunctions(cat *catalog.Catalog) *catalog.Functions {
+	return &catalog.Functions{Current: func() *catalog.Catalog { return cat }, Path: func() []string { return []string{"pg_catalog"} }}
 }
 
 func float4(f float64) types.Value { return types.FloatValue(float64(float32(f))) }
@@ -141,30 +154,39 @@ func load(conn *sqlite.Conn, cat *catalog.Catalog, tables []*catalog.Relation, c
 	}); err != nil {
 		return nil, err
 	}
-	return all, each(conn, selectColumns, jsonArray(oids), func(column func(int) types.Value) {
+	err := each(conn, selectColumns, jsonArray(oids), func(column func(int) types.Value) {
 		table := cat.RelationByOID(uint32(column(0).Int64()))
-		t := all[table.OID]
-		of := table.ColumnByNum(int16(column(1).Int64()))
+		t, of := all[table.OID], table.ColumnByNum(int16(column(1).Int64()))
 		if of == nil {
 			return
 		}
-		distinct := within(column(4), -1, rowsMax)
-		c := &distribution.Column{
-			Type: of.Type, Order: cat.Order(of.Type, of.Collation), Nulls: within(column(2), 0, 1), Width: int(max(column(3).Int64(), 0)), Distinct: max(distinct, -t.Rows*distinct),
-		}
-		if !coarse {
-			c.Common, c.Bounds = elementsOf(column(5)), elementsOf(column(7))
-			for _, v := range elementsOf(column(6)) {
-				c.Frequencies = append(c.Frequencies, within(v, 0, 1))
-			}
-		}
-		for _, v := range elementsOf(column(8)) {
-			c.Correlation = within(v, -1, 1)
-		}
-		if parseAll(c.Type, c.Common, env) == nil && parseAll(c.Type, c.Bounds, env) == nil {
+		if c := readColumn(column, &distribution.Column{Type: of.Type, Order: cat.Order(of.Type, of.Collation)}, t.Rows, env, coarse); c != nil {
 			t.Columns[of.Num] = c
 		}
 	})
+	if err != nil || coarse {
+		return all, err
+	}
+	return all, loadExtended(conn, cat, all, env)
+}
+
+// readColumn completes a description from a row of selectColumns, for a table with so many rows. It returns nil if a text is no value.
+func readColumn(column func(int) types.Value, c *distribution.Column, rows float64, env *types.Env, coarse bool) *distribution.Column {
+	distinct := within(column(4), -1, rowsMax)
+	c.Nulls, c.Width, c.Distinct = within(column(2), 0, 1), int(max(column(3).Int64(), 0)), max(distinct, -rows*distinct)
+	if !coarse {
+		c.Common, c.Bounds = elementsOf(column(5)), elementsOf(column(7))
+		for _, v := range elementsOf(column(6)) {
+			c.Frequencies = append(c.Frequencies, within(v, 0, 1))
+		}
+	}
+	for _, v := range elementsOf(column(8)) {
+		c.Correlation = within(v, -1, 1)
+	}
+	if parseAll(c.Type, c.Common, env) != nil || parseAll(c.Type, c.Bounds, env) != nil {
+		return nil
+	}
+	return c
 }
 
 // within returns a stored number as far as it makes sense: restored statistics may have any.

@@ -30,13 +30,14 @@ const valuesMin = 16
 
 // counted is a table's statistics.
 type counted struct {
-	table   *catalog.Relation
-	rows    int64
-	below   int64 // the rows of its partitions
-	lines   []line
-	columns map[int16]*distribution.Column
-	pages   int64 // of the table, as pg_class.relpages counts them
-	indexes []indexSize
+	table    *catalog.Relation
+	rows     int64
+	below    int64 // the rows of its partitions
+	lines    []line
+	columns  map[int16]*distribution.Column
+	pages    int64 // of the table, as pg_class.relpages counts them
+	indexes  []indexSize
+	extended []*distribution.Extended
 }
 
 // indexSize is what pg_class shows of an index.
@@ -81,7 +82,9 @@ func has(r *catalog.Relation) bool {
 
 func (a Analyzer) count(ctx context.Context, cat *catalog.Catalog, table *catalog.Relation) (c counted, err error) {
 	err = a.Store.Read(ctx, func(conn *sqlite.Conn) (err error) {
-		c, err = countOn(conn, cat, table)
+		if c, err = countOn(conn, cat, table); err == nil && a.Store.Version().Has(raftlog.MoreFunctions) { // older nodes would not drop them
+			c.extended, err = extend(conn, cat, table, c.rows)
+		}
 		return err
 	})
 	if err != nil && uint64(a.Store.SchemaVersion()) != cat.Version {
@@ -228,6 +231,7 @@ func entryOf(all []counted, env *types.Env, format raftlog.Version) *raftlog.Ent
 		if insert.Sets > 0 {
 			e.Operations = append(e.Operations, insert)
 		}
+		e.Operations = append(e.Operations, extendedOps(c.extended, float64(c.rows), env)...)
 		for _, l := range c.lines {
 			estimate.Params = append(estimate.Params, types.TextValue(c.table.Physical), types.TextValue(l.index), types.TextValue(strings.Trim(fmt.Sprint(l.numbers), "[]")))
 		}

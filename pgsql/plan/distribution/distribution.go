@@ -58,9 +58,10 @@ func (f *Facts) Shuns(way Ways) bool { return f.Off&way != 0 }
 
 // Table is what the last ANALYZE has found. It is immutable.
 type Table struct {
-	Rows    float64
-	Columns map[int16]*Column
-	Read    uint64 // the index in the log at which this was so
+	Rows     float64
+	Columns  map[int16]*Column
+	Extended []*Extended
+	Read     uint64 // the index in the log at which this was so
 }
 
 // Width is how many bytes a row has.

@@ -84,8 +84,11 @@ func (s *Sample) distinct(runs [][]int, all float64) float64 {
 			once++
 		}
 	}
-	return math.Round(n * seen / (n - once + once*n/all))
+	return duj1(n, seen, once, all)
 }
+
+// duj1 takes a sample of n of all rows, with so many values, some of which it has only once.
+func duj1(n, seen, once, all float64) float64 { return math.Round(n * seen / (n - once + once*n/all)) }
 
 // common returns the longest runs. Where neither all rows nor all values are seen, chance must not explain their length.
 func (s *Sample) common(runs [][]int, distinct float64, whole bool, target int) [][]int {
