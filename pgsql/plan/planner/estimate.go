@@ -5,7 +5,6 @@ import (
 	"errors"
 	"math"
 	"slices"
-	"sort"
 	"strings"
 
 	"polyreme/pgsql/builtin"
@@ -41,7 +40,9 @@ func (p *planner) statistics(table *catalog.Relation) *distribution.Table {
 		p.known = map[uint32]*distribution.Table{}
 	}
 	t = p.Facts.Tables[oid]
-	p.known[oid] = t
+	if p.known[oid] = t; t != nil && t.Extended != nil && !p.extends {
+		p.extends, p.objects = true, map[sampledTable][]*extended{}
+	}
 	p.assume(func(f *distribution.Facts) bool {
 		now := f.Tables[oid]
 		return now == t || now != nil && t != nil && now.Read == t.Read
@@ -65,15 +66,14 @@ type columnFacts struct {
 }
 
 func (p *planner) factsOf(x *expr.Expr) (c columnFacts) {
-	at := sort.Search(len(p.tables), func(i int) bool { return p.tables[i].first > x.Slot }) - 1
-	if x.Kind != expr.Column || at < 0 || !p.tables[at].has(x.Slot) {
+	if x.Kind != expr.Column {
+		return p.expressionFacts(x)
+	}
+	of := p.sampledFor(x.Slot)
+	if of.entry == nil {
 		return c
 	}
-	entry := p.tables[at]
-	table, column := entry.sampled, (*catalog.Column)(nil)
-	if p.scanned != nil && p.scanned.tableEntry == entry {
-		table = p.scanned.table
-	}
+	entry, table, column := of.entry, of.table, (*catalog.Column)(nil)
 	if c.rows, _ = p.sizeOf(table); x.Slot == entry.rowid {
 		c.unique = true
 	} else if column = entry.columnOf(table, x.Slot); column != nil {
@@ -106,21 +106,51 @@ func (p *planner) distinct(x *expr.Expr) float64 {
 
 // groups estimates how many combinations of values some expressions have in so many rows.
 func (p *planner) groups(xs []*expr.Expr, rows float64) float64 {
-	count := 1.0
+	var parts []*expr.Expr
 	for _, x := range xs {
-		values := p.distinct(x)
-		if values == 0 { // as many as the columns have that it is made of
-			values = 1
-			for slot := range x.Reads().All() {
-				values *= max(p.distinct(expr.ColumnAt(slot, 0)), 1)
-			}
-			if values == 1 {
-				values = 1 / equalShare
-			}
-		}
-		count = min(count*values, rows)
+		parts = p.appendParts(parts, x)
+	}
+	tableOf := func(x *expr.Expr) sampledTable { return p.sampledFor(x.Reads().List()[0]) }
+	count := 1.0
+	for len(parts) > 0 {
+		of := tableOf(parts[0])
+		own, rest := split(parts, func(x *expr.Expr) bool { return tableOf(x) == of })
+		count, parts = min(count*p.groupsIn(of, own), rows), rest
 	}
 	return max(count, 1)
+}
+
+// appendParts adds what the values of an expression are counted by: itself if it has statistics, and else the columns that it is made of.
+func (p *planner) appendParts(parts []*expr.Expr, x *expr.Expr) []*expr.Expr {
+	switch value := p.computed[x.Slot]; {
+	case x.Kind == expr.Column && value != nil && !value.Volatile() && !value.Reads().Empty() && (value.Type != types.BoolOID || p.factsOf(value).stats != nil):
+		return p.appendParts(parts, value)
+	case x.Reads().Empty() || hasSame(parts, x):
+	case x.Kind == expr.Column || p.distinct(x) > 0:
+		return append(parts, x)
+	default:
+		for slot := range x.Reads().All() {
+			parts = p.appendParts(parts, expr.ColumnAt(slot, 0))
+		}
+	}
+	return parts
+}
+
+// groupsIn is groups for some parts of one table, or of none. Columns of a table are seldom independent. So, as in PostgreSQL, several of
+// them have a combination for every tenth row at most, unless one of them alone has more values.
+func (p *planner) groupsIn(of sampledTable, parts []*expr.Expr) float64 {
+	count, most, factors := 1.0, 1.0, 0
+	for ; len(parts) > 0; factors++ {
+		values, rest := p.jointDistinct(parts)
+		if values == 0 {
+			values, rest = cmp.Or(p.distinct(parts[0]), 1/equalShare), parts[1:]
+		}
+		count, most, parts = count*values, max(most, values), rest
+	}
+	if factors > 1 && of.entry != nil && of.entry.Family == nil && p.statistics(of.table) != nil {
+		return min(count, max(p.statistics(of.table).Rows/10, most))
+	}
+	return count
 }
 
 // shareKey names an estimate: a partition has the conditions of its table, and statistics of its own.
@@ -131,6 +161,16 @@ type shareKey struct {
 
 // selectivity estimates which share of some rows meets all of some conditions. These rows have the slots own.
 func (p *planner) selectivity(quals []*expr.Expr, own expr.Slots) float64 {
+	if !p.extends || p.plain || len(quals) < 2 {
+		return p.independentShare(quals, own)
+	}
+	combined, quals := p.combinedShare(quals, own)
+	dependent, quals := p.dependentShare(quals, own)
+	return max(combined*dependent*p.independentShare(quals, own), shareMin)
+}
+
+// independentShare is selectivity for conditions that have nothing to do with each other, but for the two sides of a range.
+func (p *planner) independentShare(quals []*expr.Expr, own expr.Slots) float64 {
 	share := 1.0
 	var bounds []restriction // of which the other side has not been met yet
 	for _, x := range quals {
@@ -170,8 +210,11 @@ func (p *planner) share(x *expr.Expr, own expr.Slots) float64 {
 	case expr.And:
 		return p.selectivity(x.Args, own)
 	case expr.Or:
-		none := 1.0
-		for _, arm := range x.Args {
+		none, arms := 1.0, x.Args
+		if !p.plain {
+			none, arms = p.combinedAlternatives(arms, own)
+		}
+		for _, arm := range arms {
 			none *= 1 - p.share(arm, own)
 		}
 		return 1 - none
@@ -363,6 +406,22 @@ const estimateWork = 100_000
 
 var errEstimateWork = errors.New("too much work for an estimate")
 
+// estimateEnv returns what functions compute a value for the planner with. settings may be nil.
+func estimateEnv(settings *types.Env) *builtin.Env {
+	env, portions := builtin.NewEnv(), 1
+	if settings != nil {
+		env.SetTypes(*settings)
+		env.StatementTime = settings.TransactionTime
+	}
+	env.Meter().More = func() (int64, error) {
+		if portions--; portions < 0 {
+			return 0, errEstimateWork
+		}
+		return estimateWork, nil
+	}
+	return env
+}
+
 // valuesOf returns a function that computes some expressions before their statement runs, or nil if that cannot be done.
 func valuesOf(xs []*expr.Expr) func(*distribution.Facts) (values []types.Value, known bool) {
 	calls := false
@@ -378,18 +437,7 @@ func valuesOf(xs []*expr.Expr) func(*distribution.Facts) (values []types.Value, 
 		defer func() { known = recover() == nil }() // an error of a function, or a parameter that is not given
 		frame := expr.Frame{Params: facts.Params}
 		if calls {
-			env, portions := builtin.NewEnv(), 1
-			if facts.Env != nil {
-				env.SetTypes(*facts.Env)
-				env.StatementTime = facts.Env.TransactionTime
-			}
-			env.Meter().More = func() (int64, error) {
-				if portions--; portions < 0 {
-					return 0, errEstimateWork
-				}
-				return estimateWork, nil
-			}
-			frame.Init(compiler.Layout, env, facts.Params)
+			frame.Init(compiler.Layout, estimateEnv(facts.Env), facts.Params)
 		}
 		for _, eval := range evals {
 			values = append(values, *eval(&frame))

@@ -85,6 +85,12 @@ type planner struct {
 	simpler map[*expr.Expr][]*expr.Expr // what simplified has made of a condition
 	effort  int                         // how many paths have been asked for
 
+	computed map[expr.Slot]*expr.Expr // what projections put into their slots
+	extends  bool                     // one of the known tables has extended statistics
+	objects  map[sampledTable][]*extended
+	combined []combinedEstimate
+	plain    bool // an estimate is being made without common combinations
+
 	// While the plan is built: nested tells that a sub-query is, and seldom that the expressions are computed for a row or two.
 	nested, seldom bool
 	scans          []uint32 // the tables that have been built so far, but for those of exec.Plan.First

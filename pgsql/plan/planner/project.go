@@ -38,6 +38,12 @@ func (p *planner) projecting(input relation, xs []*expr.Expr, wanted func(i int,
 		slots, values = append(slots, p.newSlot()), append(values, x)
 		xs[i] = expr.ColumnAt(slots[len(slots)-1], x.Type)
 	}
+	if p.computed == nil && slots != nil {
+		p.computed = map[expr.Slot]*expr.Expr{}
+	}
+	for i, slot := range slots {
+		p.computed[slot] = values[i]
+	}
 	p.noteValues(slots, values)
 	return newProject(input, slots, values), xs
 }
