@@ -193,7 +193,9 @@ func sortedKeys[K cmp.Ordered, V any](m map[K]V) []K {
 }
 
 // value returns that of a column.
-func (r *row) value(column string) types.Value { return r.values[slices.Index(r.table.columns, column)] }
+func (r *row) value(column string) types.Value {
+	return r.values[slices.Index(r.table.columns, column)]
+}
 
 // key returns the identifying values of r.
 func (r *row) key() []types.Value { return r.pick(r.table.key) }
