@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/service/cumulative"
@@ -80,6 +81,9 @@ func (f *functions) callStatistics(function string, args []types.Value) (types.V
 // hasStatistics is pg_stat_have_stats. It knows the objects of the session's database only.
 func (f *functions) hasStatistics(kind string, database, oid uint32) (types.Value, error) {
 	cat, _ := (*Session)(f).authority()
+	if !cat.Level.Has(level.KeptStatistics) {
+		return types.Value{}, pgerr.Unsupported("function pg_stat_have_stats(text, oid, oid) is not supported")
+	}
 	switch strings.ToLower(kind) {
 	case "archiver", "bgwriter", "checkpointer", "io", "wal":
 		return types.BoolValue(true), nil

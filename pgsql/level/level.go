@@ -40,6 +40,7 @@ const (
 	// Roles belong to the cluster, so the level of the first database decides.
 	RoleRules = V18
 	// KeptStatistics: a table with autovacuum_enabled = false is analyzed only by ANALYZE, so restored statistics stay.
+	// A superuser may update the sizes in pg_class, and pg_stat_have_stats works.
 	KeptStatistics = V18
 	// Passwords: setting an MD5 password warns, a verifier has at most 512 bytes, and scram_iterations says how costly a new one is.
 	Passwords = V18

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 )
@@ -14,7 +15,8 @@ var sizeColumns = map[string]string{"reltuples": "float4", "relpages": "int4", "
 // update plans UPDATE. One of nothing but sizeColumns is the session's, which runs SizesQuery.
 func (a planner) update(s *ast.UpdateStmt) *Statement {
 	other := func(t ast.ResTarget) bool { return sizeColumns[t.Name] == "" || t.Indirection != nil }
-	if s.Rel.Name != "pg_class" || !a.names.Role().Superuser || s.Returning != nil || s.With != nil || s.From != nil ||
+	if s.Rel.Name != "pg_class" || !a.names.Catalog.Level.Has(level.KeptStatistics) || !a.names.Role().Superuser ||
+		s.Returning != nil || s.With != nil || s.From != nil ||
 		slices.ContainsFunc(s.Set, other) || a.names.Relation(s.Rel).OID != catalog.PgClassOID {
 		return a.write(s, "UPDATE")
 	}
