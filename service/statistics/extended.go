@@ -43,7 +43,7 @@ func extend(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation, al
 	rows, err := sampleRows(conn, table)
 	for i := 0; i < len(objects) && err == nil; i++ {
 		x, def := &distribution.Extended{OID: objects[i].OID}, objects[i].Statistics()
-		if def.Target == 0 {
+		if def.Target == 0 || slices.ContainsFunc(def.Columns, func(num int16) bool { return table.Tunings[num].Target == 1 }) { // SET STATISTICS 0
 			continue
 		}
 		keys, formulas := keysOf(cat, def)
