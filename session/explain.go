@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/plan/explain"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/settings"
+	"polyreme/pgsql/types"
 )
 
 // explain makes the rows of EXPLAIN.
@@ -30,7 +31,7 @@ func (s *Session) explain(ctx context.Context, p *portal) error {
 	if err := s.client.ByExecutor(ctx, &inner.Portal); err != nil {
 		return err
 	}
-	e, err := s.explanation(ctx, inner, p.Plan.Raw.Stmt.(*ast.ExplainStmt).Options)
+	e, err := s.explanation(ctx, inner, p.Plan.Raw.Stmt.(*ast.ExplainStmt).Options, report.Generic)
 	if err != nil {
 		return err
 	}
@@ -62,7 +63,11 @@ func (s *Session) explained(ctx context.Context, p *portal) (*portal, error) {
 	if t, ok := query.(*ast.CreateTableAsStmt); ok && !isSelect(t.Query) {
 		return s.creationOverExecuted(ctx, p, t)
 	}
-	inner, _, err := (&functionHost{Session: s, ctx: ctx}).start(ctx, st, p.Params)
+	params := p.Params
+	if e := p.Plan.Explain; e.Options.Generic {
+		st.Params, params = e.Statement.Params, make([]types.Value, len(e.Statement.Params))
+	}
+	inner, _, err := (&functionHost{Session: s, ctx: ctx}).start(ctx, st, params)
 	if err == nil {
 		inner.Cursor = cursor
 	}
@@ -70,12 +75,14 @@ func (s *Session) explained(ctx context.Context, p *portal) (*portal, error) {
 }
 
 // explanation plans a statement as it would run now, for an EXPLAIN with some options.
-func (s *Session) explanation(ctx context.Context, p *portal, options []ast.DefElem) (*plan.ExplainPlan, error) {
+func (s *Session) explanation(ctx context.Context, p *portal, options []ast.DefElem, generic bool) (*plan.ExplainPlan, error) {
 	facts, err := s.client.FactsOf(ctx, &p.Portal)
 	if err != nil {
 		return nil, err
 	}
-	facts.Given = p.Params
+	if facts.Given = p.Params; generic {
+		facts.Params, facts.Given = nil, nil
+	}
 	around := *p.Plan
 	around.Raw.Stmt = &ast.ExplainStmt{Query: p.Plan.Raw.Stmt, Options: options}
 	st, err := s.client.PlanFor(ctx, &around, facts)

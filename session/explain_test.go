@@ -42,3 +42,22 @@ func TestExplainVerbose(t *testing.T) {
 		}
 	})
 }
+
+func TestExplainGenericPlan(t *testing.T) {
+	a := sqltest.Start(t, 1).Nodes[0].Connect()
+	sqltest.Expect(t, a, `CREATE TABLE t (k int, v text) PARTITION BY LIST (k);
+		CREATE TABLE one PARTITION OF t FOR VALUES IN (1); CREATE TABLE two PARTITION OF t FOR VALUES IN (2)`, "")
+	for _, sql := range []string{"SELECT * FROM t WHERE k = $1 AND v = $2", "UPDATE t SET v = $2 WHERE k = $1"} {
+		results, err := a.Exec(t.Context(), "EXPLAIN (GENERIC_PLAN, FORMAT JSON) "+sql).ReadAll()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, want := range []string{`"one"`, `"two"`, "k = $1"} {
+			if got := string(results[0].Rows[0][0]); !strings.Contains(got, want) {
+				t.Errorf("the plan of %s lacks %s:\n%s", sql, want, got)
+			}
+		}
+	}
+	sqltest.Expect(t, a, "EXPLAIN (GENERIC_PLAN, ANALYZE) SELECT 1", "ERROR 22023")
+	sqltest.Expect(t, a, "EXPLAIN SELECT $1::int", "ERROR 42P02")
+}

@@ -65,7 +65,7 @@ func (s *Session) loggedPlan(ctx context.Context, p *portal) string {
 	}
 	ctx, done := context.WithTimeout(ctx, loggedPlanLimit)
 	defer done()
-	e, err := s.explanation(ctx, p, nil)
+	e, err := s.explanation(ctx, p, nil, false)
 	if err != nil {
 		return pgerr.Code(err)
 	}

@@ -37,6 +37,9 @@ func (a planner) explain(s *ast.ExplainStmt) *Statement {
 	given := func(name string) bool {
 		return slices.ContainsFunc(s.Options, func(o ast.DefElem) bool { return o.Name == name })
 	}
+	if p.Options.Analyze && p.Options.Generic {
+		a.failf(-1, pgerr.InvalidParameterValue, "EXPLAIN options ANALYZE and GENERIC_PLAN cannot be used together")
+	}
 	if !given("summary") {
 		p.Options.Summary = p.Options.Analyze
 	}
@@ -57,11 +60,14 @@ func (a planner) explain(s *ast.ExplainStmt) *Statement {
 	}
 	a.explained = &p.Options
 	query, _ := Explained(s)
+	declared := len(a.analyzer.Params)
 	p.Statement = a.statement(query)
 	if p.Statement.Kind == Utility {
 		a.fail(-1, ErrNoExplanation())
 	}
-	a.finish(p.Statement)
+	if a.finish(p.Statement); p.Options.Generic { // the others are no parameters of the EXPLAIN
+		a.analyzer.Params = a.analyzer.Params[:declared]
+	}
 	return st
 }
 
@@ -108,6 +114,8 @@ func (a planner) explainOption(p *explain.Options, o *ast.DefElem) {
 		p.Costs = on
 	case "buffers":
 		p.Buffers = on
+	case "generic_plan":
+		p.Generic = on
 	case "settings", "wal", "memory", "serialize":
 		if on {
 			a.names.Notice(pgerr.FeatureNotSupported, "EXPLAIN shows no %s", o.Name)

@@ -26,7 +26,8 @@ type Field struct {
 type Options struct {
 	Format                                            string
 	Analyze, Verbose, Costs, Buffers, Timing, Summary bool
-	Decimals int // of the actual rows
+	Generic                                           bool // the plan is that for any values of the parameters, which nobody gives
+	Decimals                                          int  // of the actual rows
 }
 
 // Report is the answer to EXPLAIN.
