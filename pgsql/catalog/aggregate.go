@@ -54,9 +54,14 @@ func (w *rowWriter) aggregation(oid uint32, a *Aggregation) {
 		return text(of.Start)
 	}
 	p, m := a.Plain, a.Moving
-	w.add(pgAggregate, number(oid), char('n'), zero, number(p.Step), number(p.Final), number(a.Combine), zero, zero,
-		number(m.Step), number(m.Inverse), number(m.Final), flag(p.FinalExtra), flag(m.FinalExtra), char(p.FinalModify), char(m.FinalModify), number(a.SortOperator),
-		number(p.State), number(p.Space), number(m.State), number(m.Space), start(p), start(m))
+	w.add(pgAggregate, cells{
+		"aggfnoid": number(oid), "aggkind": char('n'), "aggnumdirectargs": zero, "aggtransfn": number(p.Step), "aggfinalfn": number(p.Final),
+		"aggcombinefn": number(a.Combine), "aggserialfn": zero, "aggdeserialfn": zero, "aggmtransfn": number(m.Step),
+		"aggminvtransfn": number(m.Inverse), "aggmfinalfn": number(m.Final), "aggfinalextra": flag(p.FinalExtra), "aggmfinalextra": flag(m.FinalExtra),
+		"aggfinalmodify": char(p.FinalModify), "aggmfinalmodify": char(m.FinalModify), "aggsortop": number(a.SortOperator),
+		"aggtranstype": number(p.State), "aggtransspace": number(p.Space), "aggmtranstype": number(m.State), "aggmtransspace": number(m.Space),
+		"agginitval": start(p), "aggminitval": start(m),
+	})
 	w.needs(PgProcOID, oid, a.Needs())
 }
 

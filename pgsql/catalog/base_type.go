@@ -141,11 +141,15 @@ func (w *rowWriter) baseRow(t *Type, category byte, form BaseForm) {
 	if form.HasDefault {
 		byDefault = text(form.Default)
 	}
-	w.add(pgType, number(t.OID), text(t.Name), number(t.Schema), number(t.Owner), number(form.Len), flag(form.ByVal),
-		char(t.Kind), char(category), flag(false), flag(t.Kind == 'b'), char(','), zero,
-		number(f[TypeSubscript]), number(t.Elem), number(t.Array), number(f[TypeInput]), number(f[TypeOutput]),
-		number(f[TypeReceive]), number(f[TypeSend]), number(f[TypeModIn]), number(f[TypeModOut]), number(f[TypeAnalyze]), char(form.Align), char(form.Storage),
-		flag(false), zero, number(-1), zero, zero, null, byDefault, null)
+	w.add(pgType, cells{
+		"oid": number(t.OID), "typname": text(t.Name), "typnamespace": number(t.Schema), "typowner": number(t.Owner), "typlen": number(form.Len),
+		"typbyval": flag(form.ByVal), "typtype": char(t.Kind), "typcategory": char(category), "typispreferred": flag(false),
+		"typisdefined": flag(t.Kind == 'b'), "typdelim": char(','), "typrelid": zero, "typsubscript": number(f[TypeSubscript]),
+		"typelem": number(t.Elem), "typarray": number(t.Array), "typinput": number(f[TypeInput]), "typoutput": number(f[TypeOutput]),
+		"typreceive": number(f[TypeReceive]), "typsend": number(f[TypeSend]), "typmodin": number(f[TypeModIn]), "typmodout": number(f[TypeModOut]),
+		"typanalyze": number(f[TypeAnalyze]), "typalign": char(form.Align), "typstorage": char(form.Storage), "typnotnull": flag(false),
+		"typbasetype": zero, "typtypmod": number(-1), "typndims": zero, "typcollation": zero, "typdefault": byDefault,
+	})
 }
 
 // readBaseTypes reads the shell types and base types that have changed.

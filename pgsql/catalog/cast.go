@@ -38,7 +38,10 @@ func (k *Cast) Needs() []Named {
 var pgCast = newTable("pg_cast", `oid* castsource casttarget castfunc castcontext castmethod`)
 
 func (k *Cast) row(w *rowWriter, x *Entity) {
-	w.add(pgCast, number(x.OID), number(k.Source), number(k.Target), number(k.Function), char(k.Context), char(k.Method))
+	w.add(pgCast, cells{
+		"oid": number(x.OID), "castsource": number(k.Source), "casttarget": number(k.Target), "castfunc": number(k.Function),
+		"castcontext": char(k.Context), "castmethod": char(k.Method),
+	})
 }
 
 func readCast(v []types.Value) *Entity {

@@ -104,7 +104,11 @@ func (k *Collation) row(w *rowWriter, x *Entity) {
 	if k.Normalizes {
 		version = text(normalizingVersion)
 	}
-	w.add(pgCollation, x.inSchemaRow(char(k.Provider), flag(k.Deterministic), number(k.Encoding), expr(k.Collate), expr(k.CType), k.icuValue(), version)...)
+	w.add(pgCollation, cells{
+		"oid": number(x.OID), "collname": text(x.Name), "collnamespace": number(x.Schema), "collowner": number(x.Owner),
+		"collprovider": char(k.Provider), "collisdeterministic": flag(k.Deterministic), "collencoding": number(k.Encoding),
+		"collcollate": expr(k.Collate), "collctype": expr(k.CType), "colliculocale": k.icuValue(), "collversion": version,
+	})
 }
 
 func readCollation(v []types.Value) *Entity {

@@ -34,7 +34,10 @@ func (*Conversion) describe(p *Printer, x *Entity) string { return p.Catalog.Nam
 var pgConversion = newTable("pg_conversion", `oid* conname connamespace conowner conforencoding contoencoding conproc condefault`)
 
 func (k *Conversion) row(w *rowWriter, x *Entity) {
-	w.add(pgConversion, x.inSchemaRow(number(k.From), number(k.To), number(k.Function), flag(k.Default))...)
+	w.add(pgConversion, cells{
+		"oid": number(x.OID), "conname": text(x.Name), "connamespace": number(x.Schema), "conowner": number(x.Owner), "conforencoding": number(k.From),
+		"contoencoding": number(k.To), "conproc": number(k.Function), "condefault": flag(k.Default),
+	})
 }
 
 func readConversion(v []types.Value) *Entity {

@@ -166,13 +166,16 @@ func (w *rowWriter) declared(t *Type, domain Domain) {
 }
 
 func (w *rowWriter) enum(t *Type) {
-	w.add(pgType, number(t.OID), text(t.Name), number(t.Schema), number(t.Owner), number(4), flag(true),
-		char('e'), char('E'), flag(false), flag(true), char(','), zero,
-		zero, zero, number(t.Array), number(3506), number(3507),
-		number(3532), number(3533), zero, zero, zero, char('i'), char('p'),
-		flag(false), zero, number(-1), zero, zero, null, null, null)
+	w.add(pgType, cells{
+		"oid": number(t.OID), "typname": text(t.Name), "typnamespace": number(t.Schema), "typowner": number(t.Owner), "typlen": number(4),
+		"typbyval": flag(true), "typtype": char('e'), "typcategory": char('E'), "typispreferred": flag(false), "typisdefined": flag(true),
+		"typdelim": char(','), "typrelid": zero, "typsubscript": zero, "typelem": zero, "typarray": number(t.Array), "typinput": number(3506),
+		"typoutput": number(3507), "typreceive": number(3532), "typsend": number(3533), "typmodin": zero, "typmodout": zero, "typanalyze": zero,
+		"typalign": char('i'), "typstorage": char('p'), "typnotnull": flag(false), "typbasetype": zero, "typtypmod": number(-1), "typndims": zero,
+		"typcollation": zero,
+	})
 	for _, v := range t.Enum.Values {
-		w.add(pgEnum, number(v.OID), number(t.OID), types.FloatValue(v.Order), text(v.Label))
+		w.add(pgEnum, cells{"oid": number(v.OID), "enumtypid": number(t.OID), "enumsortorder": types.FloatValue(v.Order), "enumlabel": text(v.Label)})
 	}
 }
 

@@ -172,11 +172,15 @@ func (w *rowWriter) domain(t *Type, over Domain) {
 		}
 		return zero
 	}
-	w.add(pgType, number(t.OID), text(t.Name), number(t.Schema), number(t.Owner), number(b.Len), flag(b.ByVal),
-		char('d'), char(b.Category), flag(false), flag(true), char(b.Delim), zero,
-		zero, zero, number(t.Array), procedure("domain_in"), procedure(b.Output),
-		procedure("domain_recv"), procedure(b.Send), zero, zero, procedure(analyzes[b.Category]), char(b.Align), char(b.Storage),
-		flag(t.NotNull), number(t.Base), number(t.Typmod), zero, number(t.Collation), expr(t.Default), expr(t.DefaultText), null)
+	w.add(pgType, cells{
+		"oid": number(t.OID), "typname": text(t.Name), "typnamespace": number(t.Schema), "typowner": number(t.Owner), "typlen": number(b.Len),
+		"typbyval": flag(b.ByVal), "typtype": char('d'), "typcategory": char(b.Category), "typispreferred": flag(false), "typisdefined": flag(true),
+		"typdelim": char(b.Delim), "typrelid": zero, "typsubscript": zero, "typelem": zero, "typarray": number(t.Array),
+		"typinput": procedure("domain_in"), "typoutput": procedure(b.Output), "typreceive": procedure("domain_recv"), "typsend": procedure(b.Send),
+		"typmodin": zero, "typmodout": zero, "typanalyze": procedure(analyzes[b.Category]), "typalign": char(b.Align), "typstorage": char(b.Storage),
+		"typnotnull": flag(t.NotNull), "typbasetype": number(t.Base), "typtypmod": number(t.Typmod), "typndims": zero,
+		"typcollation": number(t.Collation), "typdefaultbin": expr(t.Default), "typdefault": expr(t.DefaultText),
+	})
 	w.dependsOnCollation(PgTypeOID, uint32(t.OID), 0, t.Collation)
 	if types.IsDeclared(t.Base) {
 		w.depend(PgTypeOID, uint32(t.OID), 0, PgTypeOID, uint32(t.Base), 0, 'n')
@@ -188,10 +192,12 @@ func (w *rowWriter) domain(t *Type, over Domain) {
 }
 
 func (w *rowWriter) domainConstraint(t *Type, k *Constraint) {
-	w.add(pgConstraint, number(k.OID), text(k.Name), number(t.Schema), char(k.Kind), flag(false),
-		flag(false), flag(k.Validated), zero, number(t.OID), zero, zero, zero,
-		char(' '), char(' '), char(' '), flag(true), zero, flag(false),
-		null, null, null, null, null, null, null, expr(k.Expr))
+	w.add(pgConstraint, cells{
+		"oid": number(k.OID), "conname": text(k.Name), "connamespace": number(t.Schema), "contype": char(k.Kind), "condeferrable": flag(false),
+		"condeferred": flag(false), "convalidated": flag(k.Validated), "conrelid": zero, "contypid": number(t.OID), "conindid": zero,
+		"conparentid": zero, "confrelid": zero, "confupdtype": char(' '), "confdeltype": char(' '), "confmatchtype": char(' '),
+		"conislocal": flag(true), "coninhcount": zero, "connoinherit": flag(false), "conbin": expr(k.Expr),
+	})
 	w.depend(PgConstraintOID, k.OID, 0, PgTypeOID, uint32(t.OID), 0, 'a')
 	w.functions(PgConstraintOID, k.OID, k.Expr)
 }

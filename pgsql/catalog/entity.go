@@ -88,12 +88,7 @@ func (k entityKind) readRow(v []types.Value) *Entity {
 	return x
 }
 
-// inSchemaRow is the row of an entity in a catalog that begins with OID, name, schema and owner.
-func (x *Entity) inSchemaRow(rest ...types.Value) []types.Value {
-	return append([]types.Value{number(x.OID), text(x.Name), number(x.Schema), number(x.Owner)}, rest...)
-}
-
-// readInSchema is the inverse.
+// readInSchema reads the row of an entity in a catalog that begins with OID, name, schema and owner.
 func readInSchema(v []types.Value, def Definition) *Entity {
 	return &Entity{Name: stringOf(v[1]), Schema: oidOf(v[2]), Owner: oidOf(v[3]), Definition: def}
 }

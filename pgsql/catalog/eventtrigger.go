@@ -47,7 +47,10 @@ func (t *EventTrigger) Needs() []Named { return []Named{{PgProcOID, t.Function}}
 var pgEventTrigger = newTable("pg_event_trigger", `oid* evtname evtevent evtowner evtfoid evtenabled evttags`)
 
 func (t *EventTrigger) row(w *rowWriter, x *Entity) {
-	w.add(pgEventTrigger, number(x.OID), text(x.Name), text(t.Event), number(x.Owner), number(t.Function), char(t.Enabled), textArray(t.Tags))
+	w.add(pgEventTrigger, cells{
+		"oid": number(x.OID), "evtname": text(x.Name), "evtevent": text(t.Event), "evtowner": number(x.Owner), "evtfoid": number(t.Function),
+		"evtenabled": char(t.Enabled), "evttags": textArray(t.Tags),
+	})
 }
 
 func readEventTrigger(v []types.Value) *Entity {

@@ -188,7 +188,10 @@ func (w *rowWriter) extension(x *Extension) {
 	for _, c := range x.Config {
 		tables, conditions = append(tables, c.Relation), append(conditions, c.Condition)
 	}
-	w.add(pgExtension, number(x.OID), text(x.Name), number(x.Owner), number(x.Schema), flag(!x.Fixed), text(x.Edition), array(tables), textArray(conditions))
+	w.add(pgExtension, cells{
+		"oid": number(x.OID), "extname": text(x.Name), "extowner": number(x.Owner), "extnamespace": number(x.Schema), "extrelocatable": flag(!x.Fixed),
+		"extversion": text(x.Edition), "extconfig": array(tables), "extcondition": textArray(conditions),
+	})
 	w.depend(PgExtensionOID, x.OID, 0, PgNamespaceOID, x.Schema, 0, 'n')
 	for _, m := range x.Members {
 		w.depend(m.Class, m.OID, 0, PgExtensionOID, x.OID, 0, 'e')
@@ -228,7 +231,7 @@ func (w *rowWriter) members(x *Extension, r *Relation, rows *syscat.Table) {
 				values[i] = fieldValue(column, fields[i])
 			}
 		}
-		w.add(t, values...)
+		w.rows = append(w.rows, row{t, values})
 		switch r.Name {
 		case "pg_aggregate", "pg_amop", "pg_amproc":
 			continue // parts of others

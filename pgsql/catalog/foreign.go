@@ -85,7 +85,10 @@ var (
 func (*Wrapper) Needs() []Named { return nil }
 
 func (f *Wrapper) row(w *rowWriter, x *Entity) {
-	w.add(pgForeignDataWrapper, number(x.OID), text(x.Name), number(x.Owner), zero, number(f.Validator), null, textArray(f.Options))
+	w.add(pgForeignDataWrapper, cells{
+		"oid": number(x.OID), "fdwname": text(x.Name), "fdwowner": number(x.Owner), "fdwhandler": zero, "fdwvalidator": number(f.Validator),
+		"fdwoptions": textArray(f.Options),
+	})
 }
 
 func readWrapper(v []types.Value) *Entity {
@@ -98,7 +101,10 @@ func (*Wrapper) describe(_ *Printer, x *Entity) string { return x.Name }
 func (s *Server) Needs() []Named { return []Named{{PgForeignDataWrapperOID, s.Wrapper}} }
 
 func (s *Server) row(w *rowWriter, x *Entity) {
-	w.add(pgForeignServer, number(x.OID), text(x.Name), number(x.Owner), number(s.Wrapper), expr(s.Type), expr(s.Version), null, textArray(s.Options))
+	w.add(pgForeignServer, cells{
+		"oid": number(x.OID), "srvname": text(x.Name), "srvowner": number(x.Owner), "srvfdw": number(s.Wrapper), "srvtype": expr(s.Type),
+		"srvversion": expr(s.Version), "srvoptions": textArray(s.Options),
+	})
 }
 
 func readServer(v []types.Value) *Entity {
@@ -111,7 +117,7 @@ func (*Server) describe(_ *Printer, x *Entity) string { return x.Name }
 func (m *UserMapping) Needs() []Named { return []Named{{PgForeignServerOID, m.Server}} }
 
 func (m *UserMapping) row(w *rowWriter, x *Entity) {
-	w.add(pgUserMapping, number(x.OID), number(x.Owner), number(m.Server), textArray(m.Options))
+	w.add(pgUserMapping, cells{"oid": number(x.OID), "umuser": number(x.Owner), "umserver": number(m.Server), "umoptions": textArray(m.Options)})
 }
 
 func readUserMapping(v []types.Value) *Entity {
@@ -126,7 +132,7 @@ func (m *UserMapping) describe(p *Printer, x *Entity) string {
 func (c *Catalog) MappedUser(oid uint32) string { return cmp.Or(c.Attributes(oid).Name, "public") }
 
 func (w *rowWriter) foreignTable(r *Relation) {
-	w.add(pgForeignTable, number(r.OID), number(r.Foreign.Server), textArray(r.Foreign.Options))
+	w.add(pgForeignTable, cells{"ftrelid": number(r.OID), "ftserver": number(r.Foreign.Server), "ftoptions": textArray(r.Foreign.Options)})
 	w.depend(PgClassOID, r.OID, 0, PgForeignServerOID, r.Foreign.Server, 0, 'n')
 }
 

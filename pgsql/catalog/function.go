@@ -191,11 +191,16 @@ func (w *rowWriter) function(f *Function) {
 	if f.Atomic {
 		source, body = text(""), text(f.Body)
 	}
-	w.add(pgProc, number(f.OID), text(f.Name), number(f.SchemaOID), number(f.Owner), number(languages()[f.ShownLanguage()]),
-		types.FloatValue(f.Cost), types.FloatValue(f.Rows), number(f.Variadic), zero, char(f.Kind), flag(f.Definer),
-		flag(f.Leakproof), flag(f.Strict), flag(f.ReturnsSet), char(f.Volatility), char(f.Parallel), number(len(f.ArgTypes)),
-		number(len(f.Defaults)), number(f.ResultType), vector(f.ArgTypes), array(f.AllTypes), textArray(strings.Split(f.ArgModes, "")),
-		textArray(f.ArgNames), expr(joinExprs(f.Defaults)), null, source, null, body, textArray(f.Config), null)
+	w.add(pgProc, cells{
+		"oid": number(f.OID), "proname": text(f.Name), "pronamespace": number(f.SchemaOID), "proowner": number(f.Owner),
+		"prolang": number(languages()[f.ShownLanguage()]), "procost": types.FloatValue(f.Cost), "prorows": types.FloatValue(f.Rows),
+		"provariadic": number(f.Variadic), "prosupport": zero, "prokind": char(f.Kind), "prosecdef": flag(f.Definer),
+		"proleakproof": flag(f.Leakproof), "proisstrict": flag(f.Strict), "proretset": flag(f.ReturnsSet), "provolatile": char(f.Volatility),
+		"proparallel": char(f.Parallel), "pronargs": number(len(f.ArgTypes)), "pronargdefaults": number(len(f.Defaults)),
+		"prorettype": number(f.ResultType), "proargtypes": vector(f.ArgTypes), "proallargtypes": array(f.AllTypes),
+		"proargmodes": textArray(strings.Split(f.ArgModes, "")), "proargnames": textArray(f.ArgNames), "proargdefaults": expr(joinExprs(f.Defaults)),
+		"prosrc": source, "prosqlbody": body, "proconfig": textArray(f.Config),
+	})
 	w.depend(PgProcOID, uint32(f.OID), 0, PgNamespaceOID, f.SchemaOID, 0, 'n')
 	if f.Constructs() {
 		w.depend(PgProcOID, uint32(f.OID), 0, PgTypeOID, uint32(f.ResultType), 0, 'i')

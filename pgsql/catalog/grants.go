@@ -186,11 +186,14 @@ func (w *rowWriter) authority(e *Edit, c *Catalog) {
 		w.shared(c.Shared)
 	}
 	for _, d := range c.Defaults {
-		w.add(pgDefaultACL, number(d.OID), number(d.Role), number(d.Schema), text(d.letter()), types.ACLValue(d.List))
+		w.add(pgDefaultACL, cells{
+			"oid": number(d.OID), "defaclrole": number(d.Role), "defaclnamespace": number(d.Schema), "defaclobjtype": text(d.letter()),
+			"defaclacl": types.ACLValue(d.List),
+		})
 	}
 	for _, oid := range sortedKeys(e.grants) {
 		for _, g := range c.grants.get(oid) {
-			w.add(ownACL, number(oid), number(g.class), number(g.sub), types.ACLValue(g.list))
+			w.add(ownACL, cells{"object": number(oid), "class": number(g.class), "sub": number(g.sub), "acl": types.ACLValue(g.list)})
 		}
 	}
 }

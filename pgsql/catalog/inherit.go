@@ -172,7 +172,7 @@ func (w *rowWriter) lineage(r *Relation) {
 		kind = 'P'
 	}
 	for i, parent := range r.Parents {
-		w.add(pgInherits, number(r.OID), number(parent), number(i+1), flag(r.Detaching))
+		w.add(pgInherits, cells{"inhrelid": number(r.OID), "inhparent": number(parent), "inhseqno": number(i + 1), "inhdetachpending": flag(r.Detaching)})
 		w.depend(PgClassOID, r.OID, 0, PgClassOID, parent, 0, kind)
 	}
 	if r.Key == nil || r.Index != nil {
@@ -186,8 +186,10 @@ func (w *rowWriter) lineage(r *Relation) {
 			w.depend(PgClassOID, r.OID, 0, PgOpclassOID, key.OpClass, 0, 'n')
 		}
 	}
-	w.add(pgPartitionedTable, number(r.OID), char(r.Key.Strategy), number(len(nums)), number(r.Key.Default),
-		vector(nums), vector(classes), vector(collations), expr(r.Key.Expressions()))
+	w.add(pgPartitionedTable, cells{
+		"partrelid": number(r.OID), "partstrat": char(r.Key.Strategy), "partnatts": number(len(nums)), "partdefid": number(r.Key.Default),
+		"partattrs": vector(nums), "partclass": vector(classes), "partcollation": vector(collations), "partexprs": expr(r.Key.Expressions()),
+	})
 	w.functions(PgClassOID, r.OID, r.Key.Expressions())
 }
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"polyreme/pgsql/level"
-	"polyreme/pgsql/types"
 )
 
 // Member is a grant of a role to another. Under level.RoleRules a pair of roles may have one from each grantor.
@@ -24,12 +23,13 @@ func (w *rowWriter) memberships(s *Shared) {
 	for _, m := range s.Members {
 		if at, again := pairs[[2]uint32{m.Role, m.Member}]; !again {
 			pairs[[2]uint32{m.Role, m.Member}] = len(w.rows)
-			w.add(pgAuthMembers, number(m.Role), number(m.Member), number(m.Grantor), flag(m.Admin))
+			w.add(pgAuthMembers, cells{"roleid": number(m.Role), "member": number(m.Member), "grantor": number(m.Grantor), "admin_option": flag(m.Admin)})
 		} else if m.Admin {
-			w.rows[at].values = []types.Value{number(m.Role), number(m.Member), number(m.Grantor), flag(true)}
+			w.rows[at].set("grantor", number(m.Grantor))
+			w.rows[at].set("admin_option", flag(true))
 		}
 		if s.RoleLevel().Has(level.RoleRules) {
-			w.add(sharedSetting, text(fmt.Sprintf(memberSetting, m.Role, m.Member, m.Grantor, m.Admin, m.NoInherit, m.NoSet)))
+			w.add(sharedSetting, cells{"setting": text(fmt.Sprintf(memberSetting, m.Role, m.Member, m.Grantor, m.Admin, m.NoInherit, m.NoSet))})
 		}
 	}
 }

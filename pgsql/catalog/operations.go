@@ -197,6 +197,9 @@ func (r *row) value(column string) types.Value {
 	return r.values[slices.Index(r.table.columns, column)]
 }
 
+// set changes the value of a column.
+func (r *row) set(column string, v types.Value) { r.values[slices.Index(r.table.columns, column)] = v }
+
 // key returns the identifying values of r.
 func (r *row) key() []types.Value { return r.pick(r.table.key) }
 

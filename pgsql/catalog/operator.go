@@ -51,9 +51,12 @@ func (op *Operator) row(w *rowWriter, x *Entity) {
 	if op.Operands[0] == 0 {
 		kind = 'l'
 	}
-	w.add(pgOperator, number(x.OID), text(x.Name), number(x.Schema), number(x.Owner), char(kind), flag(op.Merges), flag(op.Hashes),
-		number(op.Operands[0]), number(op.Operands[1]), number(op.Result), number(op.Commutator), number(op.Negator),
-		number(op.Function), number(op.Restrict), number(op.Join))
+	w.add(pgOperator, cells{
+		"oid": number(x.OID), "oprname": text(x.Name), "oprnamespace": number(x.Schema), "oprowner": number(x.Owner), "oprkind": char(kind),
+		"oprcanmerge": flag(op.Merges), "oprcanhash": flag(op.Hashes), "oprleft": number(op.Operands[0]), "oprright": number(op.Operands[1]),
+		"oprresult": number(op.Result), "oprcom": number(op.Commutator), "oprnegate": number(op.Negator), "oprcode": number(op.Function),
+		"oprrest": number(op.Restrict), "oprjoin": number(op.Join),
+	})
 }
 
 func readOperator(v []types.Value) *Entity {

@@ -173,7 +173,9 @@ var (
 func (*OperatorFamily) Needs() []Named { return nil }
 
 func (f *OperatorFamily) row(w *rowWriter, x *Entity) {
-	w.add(pgOpfamily, x.inSchemaRow(number(f.Method))...)
+	w.add(pgOpfamily, cells{
+		"oid": number(x.OID), "opfname": text(x.Name), "opfnamespace": number(x.Schema), "opfowner": number(x.Owner), "opfmethod": number(f.Method),
+	})
 }
 
 func readOperatorFamily(v []types.Value) *Entity {
@@ -190,7 +192,10 @@ func (k *OperatorClass) Needs() []Named {
 }
 
 func (k *OperatorClass) row(w *rowWriter, x *Entity) {
-	w.add(pgOpclass, x.inSchemaRow(number(k.Method), number(k.Family), number(k.Input), flag(k.Default), number(k.Storage))...)
+	w.add(pgOpclass, cells{
+		"oid": number(x.OID), "opcname": text(x.Name), "opcnamespace": number(x.Schema), "opcowner": number(x.Owner), "opcmethod": number(k.Method),
+		"opcfamily": number(k.Family), "opcintype": number(k.Input), "opcdefault": flag(k.Default), "opckeytype": number(k.Storage),
+	})
 }
 
 func readOperatorClass(v []types.Value) *Entity {
@@ -214,16 +219,22 @@ func (m *FamilyMember) Needs() []Named {
 }
 
 func (m *FamilyMember) row(w *rowWriter, x *Entity) {
-	common := []types.Value{number(x.OID), number(m.Family), number(m.Left), number(m.Right), number(m.Number), number(m.Object)}
 	if m.Function {
-		w.add(pgAmproc, common...)
+		w.add(pgAmproc, cells{
+			"oid": number(x.OID), "amprocfamily": number(m.Family), "amproclefttype": number(m.Left), "amprocrighttype": number(m.Right),
+			"amprocnum": number(m.Number), "amproc": number(m.Object),
+		})
 		return
 	}
 	purpose := byte('s')
 	if m.SortFamily != 0 {
 		purpose = 'o'
 	}
-	w.add(pgAmop, append(common, number(m.Method), number(m.SortFamily), char(purpose))...)
+	w.add(pgAmop, cells{
+		"oid": number(x.OID), "amopfamily": number(m.Family), "amoplefttype": number(m.Left), "amoprighttype": number(m.Right),
+		"amopstrategy": number(m.Number), "amopopr": number(m.Object), "amopmethod": number(m.Method), "amopsortfamily": number(m.SortFamily),
+		"amoppurpose": char(purpose),
+	})
 }
 
 func readFamilyMember(v []types.Value) *Entity {

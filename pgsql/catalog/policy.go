@@ -64,7 +64,10 @@ func (w *rowWriter) policy(r *Relation) {
 			texts[i] = text(PolicyMarks[i] + r.View.SQL)
 		}
 	}
-	w.add(pgPolicy, number(r.OID), text(r.Name), number(p.Table), char(p.Command), flag(p.Permissive), array(p.Roles), texts[0], texts[1])
+	w.add(pgPolicy, cells{
+		"oid": number(r.OID), "polname": text(r.Name), "polrelid": number(p.Table), "polcmd": char(p.Command), "polpermissive": flag(p.Permissive),
+		"polroles": array(p.Roles), "polqual": texts[0], "polwithcheck": texts[1],
+	})
 	for _, d := range r.View.Depends {
 		w.depend(PgPolicyOID, r.OID, 0, PgClassOID, d.Relation, d.Column, 'n')
 	}

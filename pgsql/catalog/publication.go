@@ -112,13 +112,14 @@ var (
 func (*Publication) Needs() []Named { return nil }
 
 func (p *Publication) row(w *rowWriter, x *Entity) {
-	t, values := pgPublication, []types.Value{
-		number(x.OID), text(x.Name), number(x.Owner), flag(p.AllTables), flag(p.Insert), flag(p.Update), flag(p.Delete), flag(p.Truncate), flag(p.ViaRoot),
+	t, values := pgPublication, cells{
+		"oid": number(x.OID), "pubname": text(x.Name), "pubowner": number(x.Owner), "puballtables": flag(p.AllTables), "pubinsert": flag(p.Insert),
+		"pubupdate": flag(p.Update), "pubdelete": flag(p.Delete), "pubtruncate": flag(p.Truncate), "pubviaroot": flag(p.ViaRoot),
 	}
 	if w.level.Has(level.Catalogs) {
-		t, values = pgPublication18, append(values, char(map[bool]byte{false: 'n', true: 's'}[p.Generated]))
+		t, values["pubgencols"] = pgPublication18, char(map[bool]byte{false: 'n', true: 's'}[p.Generated])
 	}
-	w.add(t, values...)
+	w.add(t, values)
 }
 
 func (p *Publication) readRest(l *loader, x *Entity) error {
@@ -151,12 +152,12 @@ func (m *Published) Values() (where, columns types.Value) {
 func (m *Published) row(w *rowWriter, x *Entity) {
 	w.depend(x.Class, x.OID, 0, PgPublicationOID, m.Publication, 0, 'a')
 	if x.Class == PgPublicationNamespaceOID {
-		w.add(pgPublicationNamespace, number(x.OID), number(m.Publication), number(m.Member))
+		w.add(pgPublicationNamespace, cells{"oid": number(x.OID), "pnpubid": number(m.Publication), "pnnspid": number(m.Member)})
 		w.depend(x.Class, x.OID, 0, PgNamespaceOID, m.Member, 0, 'a')
 		return
 	}
 	where, columns := m.Values()
-	w.add(pgPublicationRel, number(x.OID), number(m.Publication), number(m.Member), where, columns)
+	w.add(pgPublicationRel, cells{"oid": number(x.OID), "prpubid": number(m.Publication), "prrelid": number(m.Member), "prqual": where, "prattrs": columns})
 	w.depend(x.Class, x.OID, 0, PgClassOID, m.Member, 0, 'a')
 	for _, num := range m.Columns {
 		w.depend(x.Class, x.OID, 0, PgClassOID, m.Member, num, 'n')

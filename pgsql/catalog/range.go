@@ -66,7 +66,10 @@ func (w *rowWriter) ranges(t *Type) {
 	if t.Subtype != 0 {
 		w.depend(PgTypeOID, uint32(r), 0, PgTypeOID, uint32(t.Subtype), 0, 'n')
 	}
-	w.add(pgRange, number(r), number(cmp.Or(t.Subtype, types.RangeElem(r))), number(multi), number(collation), number(DefaultOpClass("btree", types.RangeElem(r))), zero, zero)
+	w.add(pgRange, cells{
+		"rngtypid": number(r), "rngsubtype": number(cmp.Or(t.Subtype, types.RangeElem(r))), "rngmultitypid": number(multi),
+		"rngcollation": number(collation), "rngsubopc": number(DefaultOpClass("btree", types.RangeElem(r))), "rngcanonical": zero, "rngsubdiff": zero,
+	})
 }
 
 // rangeAlign is typalign of a type of ranges and of its multiranges.

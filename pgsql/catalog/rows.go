@@ -14,9 +14,18 @@ type rowWriter struct {
 	rows  []row
 }
 
-func (w *rowWriter) add(t *table, values ...types.Value) {
-	if len(values) != len(t.columns) {
-		panic("catalog: " + t.name + " row has the wrong number of values")
+// cells are the values of a row by the names of its columns. A column that is left out is NULL.
+type cells map[string]types.Value
+
+func (w *rowWriter) add(t *table, named cells) {
+	values, found := make([]types.Value, len(t.columns)), 0
+	for i, column := range t.columns {
+		if v, ok := named[column]; ok {
+			values[i], found = v, found+1
+		}
+	}
+	if found != len(named) {
+		panic("catalog: a row of " + t.name + " names a column that the table lacks")
 	}
 	w.rows = append(w.rows, row{t, values})
 }
@@ -90,18 +99,21 @@ func textArray(items []string) types.Value {
 
 func (w *rowWriter) schema(s *Schema) {
 	if s != nil {
-		w.add(pgNamespace, number(s.OID), text(s.Name), number(s.Owner), null)
+		w.add(pgNamespace, cells{"oid": number(s.OID), "nspname": text(s.Name), "nspowner": number(s.Owner)})
 	}
 }
 
 func (w *rowWriter) comments(oid uint32, comments []comment) {
 	for _, c := range comments {
-		w.add(pgDescription, number(oid), number(c.class), number(c.sub), text(c.text))
+		w.add(pgDescription, cells{"objoid": number(oid), "classoid": number(c.class), "objsubid": number(c.sub), "description": text(c.text)})
 	}
 }
 
 func (w *rowWriter) depend(class, oid uint32, sub int16, refClass, refOID uint32, refSub int16, kind byte) {
-	w.add(pgDepend, number(class), number(oid), number(sub), number(refClass), number(refOID), number(refSub), char(kind))
+	w.add(pgDepend, cells{
+		"classid": number(class), "objid": number(oid), "objsubid": number(sub), "refclassid": number(refClass), "refobjid": number(refOID),
+		"refobjsubid": number(refSub), "deptype": char(kind),
+	})
 }
 
 // relation writes all rows of a table, view or sequence.
@@ -182,12 +194,17 @@ func (w *rowWriter) class(r *Relation) {
 		multiXact = keysDisabledMultiXact
 	}
 	w.lineage(r)
-	w.add(pgClass, number(r.OID), text(r.Name), number(r.Schema), number(r.RowType), number(r.OfType), number(r.Owner),
-		number(am), number(filenode), number(r.Tablespace), number(pages), types.FloatValue(tuples), zero, zero,
-		flag(len(r.Indexes) > 0 || r.HadIndexes), flag(false), char(r.Persistence), char(kind), number(len(r.Columns)),
-		number(checks), flag(r.View != nil || r.HasRules), flag(r.HasTriggers), flag(r.HasSubclass),
-		flag(r.RowSecurity.Enabled), flag(r.RowSecurity.Forced), flag(r.View == nil || !r.View.Empty),
-		char(identity), flag(r.isPartition()), zero, zero, number(multiXact), null, textArray(r.Options), expr(r.Bound.text()))
+	w.add(pgClass, cells{
+		"oid": number(r.OID), "relname": text(r.Name), "relnamespace": number(r.Schema), "reltype": number(r.RowType), "reloftype": number(r.OfType),
+		"relowner": number(r.Owner), "relam": number(am), "relfilenode": number(filenode), "reltablespace": number(r.Tablespace),
+		"relpages": number(pages), "reltuples": types.FloatValue(tuples), "relallvisible": zero, "reltoastrelid": zero,
+		"relhasindex": flag(len(r.Indexes) > 0 || r.HadIndexes), "relisshared": flag(false), "relpersistence": char(r.Persistence),
+		"relkind": char(kind), "relnatts": number(len(r.Columns)), "relchecks": number(checks), "relhasrules": flag(r.View != nil || r.HasRules),
+		"relhastriggers": flag(r.HasTriggers), "relhassubclass": flag(r.HasSubclass), "relrowsecurity": flag(r.RowSecurity.Enabled),
+		"relforcerowsecurity": flag(r.RowSecurity.Forced), "relispopulated": flag(r.View == nil || !r.View.Empty), "relreplident": char(identity),
+		"relispartition": flag(r.isPartition()), "relrewrite": zero, "relfrozenxid": zero, "relminmxid": number(multiXact),
+		"reloptions": textArray(r.Options), "relpartbound": expr(r.Bound.text()),
+	})
 	if r.Stored() && r.Method >= FirstUserOID {
 		w.depend(PgClassOID, r.OID, 0, PgAmOID, r.Method, 0, 'n')
 	}
@@ -224,12 +241,16 @@ func (w *rowWriter) attribute(r *Relation, column *Column) {
 		missing, offset = "", unknownMissingOffset
 	}
 	tuning := r.Tunings[column.Num]
-	w.add(pgAttribute, number(r.OID), text(column.Name), number(oid), number(tuning.Target-1), number(length),
-		number(column.Num), number(dimensions), number(offset), number(typmod), flag(byVal), char(align),
-		char(cmp.Or(tuning.Storage, storage)), char(tuning.Compression), flag(column.NotNull || r.NotNullOf(column) != nil),
-		flag(column.Default != ""), flag(missing != ""),
-		char(column.Identity), char(column.Generated), flag(column.Dropped), flag(!column.NotLocal), number(column.Inherited),
-		number(column.Collation), null, textArray(tuning.OptionList()), textArray(cmp.Or(r.Foreign, &Foreign{}).Columns[column.Num]), expr(missing))
+	w.add(pgAttribute, cells{
+		"attrelid": number(r.OID), "attname": text(column.Name), "atttypid": number(oid), "attstattarget": number(tuning.Target - 1),
+		"attlen": number(length), "attnum": number(column.Num), "attndims": number(dimensions), "attcacheoff": number(offset),
+		"atttypmod": number(typmod), "attbyval": flag(byVal), "attalign": char(align), "attstorage": char(cmp.Or(tuning.Storage, storage)),
+		"attcompression": char(tuning.Compression), "attnotnull": flag(column.NotNull || r.NotNullOf(column) != nil),
+		"atthasdef": flag(column.Default != ""), "atthasmissing": flag(missing != ""), "attidentity": char(column.Identity),
+		"attgenerated": char(column.Generated), "attisdropped": flag(column.Dropped), "attislocal": flag(!column.NotLocal),
+		"attinhcount": number(column.Inherited), "attcollation": number(column.Collation), "attoptions": textArray(tuning.OptionList()),
+		"attfdwoptions": textArray(cmp.Or(r.Foreign, &Foreign{}).Columns[column.Num]), "attmissingval": expr(missing),
+	})
 	if r.Kind == KindIndex {
 		w.dependsOnCollation(PgClassOID, r.OID, 0, column.Collation)
 	} else {
@@ -254,9 +275,13 @@ func (w *rowWriter) systemColumns(r *Relation) {
 		{"tableoid", types.OidOID},
 	} {
 		length, byVal, align, _ := physicalType(column.typ)
-		w.add(pgAttribute, number(r.OID), text(column.name), number(column.typ), zero, number(length),
-			number(-1-i), zero, number(-1), number(-1), flag(byVal), char(align), char('p'), char(0), flag(true),
-			flag(false), flag(false), char(0), char(0), flag(false), flag(true), zero, zero, null, null, null, null)
+		w.add(pgAttribute, cells{
+			"attrelid": number(r.OID), "attname": text(column.name), "atttypid": number(column.typ), "attstattarget": zero, "attlen": number(length),
+			"attnum": number(-1 - i), "attndims": zero, "attcacheoff": number(-1), "atttypmod": number(-1), "attbyval": flag(byVal),
+			"attalign": char(align), "attstorage": char('p'), "attcompression": char(0), "attnotnull": flag(true), "atthasdef": flag(false),
+			"atthasmissing": flag(false), "attidentity": char(0), "attgenerated": char(0), "attisdropped": flag(false), "attislocal": flag(true),
+			"attinhcount": zero, "attcollation": zero,
+		})
 	}
 }
 
@@ -275,7 +300,7 @@ func (w *rowWriter) attrdef(r *Relation, column *Column) {
 	if column.DefaultOID == 0 {
 		return
 	}
-	w.add(pgAttrdef, number(column.DefaultOID), number(r.OID), number(column.Num), expr(column.Default))
+	w.add(pgAttrdef, cells{"oid": number(column.DefaultOID), "adrelid": number(r.OID), "adnum": number(column.Num), "adbin": expr(column.Default)})
 	w.depend(PgAttrdefOID, column.DefaultOID, 0, PgClassOID, r.OID, column.Num, 'a')
 	for _, relation := range UsedRelations(column.Default) {
 		w.depend(PgAttrdefOID, column.DefaultOID, 0, PgClassOID, relation, 0, 'n')
@@ -312,17 +337,23 @@ type typeSupport struct {
 }
 
 func (w *rowWriter) typ(t *Type, s *typeSupport) {
-	w.add(pgType, number(t.OID), text(t.Name), number(t.Schema), number(t.Owner), number(-1), flag(false),
-		char(t.Kind), char(s.category), flag(false), flag(true), char(','), number(t.Relation),
-		number(s.subscript), number(t.Elem), number(t.Array), number(s.input), number(s.output),
-		number(s.receive), number(s.send), zero, zero, number(s.analyze), char(cmp.Or(s.align, 'd')), char('x'),
-		flag(t.NotNull), number(t.Base), number(t.Typmod), zero, zero, null, null, null)
+	w.add(pgType, cells{
+		"oid": number(t.OID), "typname": text(t.Name), "typnamespace": number(t.Schema), "typowner": number(t.Owner), "typlen": number(-1),
+		"typbyval": flag(false), "typtype": char(t.Kind), "typcategory": char(s.category), "typispreferred": flag(false), "typisdefined": flag(true),
+		"typdelim": char(','), "typrelid": number(t.Relation), "typsubscript": number(s.subscript), "typelem": number(t.Elem),
+		"typarray": number(t.Array), "typinput": number(s.input), "typoutput": number(s.output), "typreceive": number(s.receive),
+		"typsend": number(s.send), "typmodin": zero, "typmodout": zero, "typanalyze": number(s.analyze), "typalign": char(cmp.Or(s.align, 'd')),
+		"typstorage": char('x'), "typnotnull": flag(t.NotNull), "typbasetype": number(t.Base), "typtypmod": number(t.Typmod), "typndims": zero,
+		"typcollation": zero,
+	})
 }
 
 func (w *rowWriter) sequence(r *Relation) {
 	s := r.Sequence
-	w.add(pgSequence, number(r.OID), number(s.Type), number(s.Start), number(s.Increment), number(s.Max),
-		number(s.Min), number(s.Cache), flag(s.Cycle))
+	w.add(pgSequence, cells{
+		"seqrelid": number(r.OID), "seqtypid": number(s.Type), "seqstart": number(s.Start), "seqincrement": number(s.Increment),
+		"seqmax": number(s.Max), "seqmin": number(s.Min), "seqcache": number(s.Cache), "seqcycle": flag(s.Cycle),
+	})
 	if s.OwnedBy != 0 {
 		kind := byte('a')
 		if s.Identity {
@@ -334,8 +365,10 @@ func (w *rowWriter) sequence(r *Relation) {
 
 func (w *rowWriter) view(r *Relation) {
 	v := r.View
-	w.add(pgRewrite, number(v.RuleOID), text("_RETURN"), number(r.OID), text("1"), text("O"), flag(true),
-		text("<>"), text(v.SQL))
+	w.add(pgRewrite, cells{
+		"oid": number(v.RuleOID), "rulename": text("_RETURN"), "ev_class": number(r.OID), "ev_type": text("1"), "ev_enabled": text("O"),
+		"is_instead": flag(true), "ev_qual": text("<>"), "ev_action": text(v.SQL),
+	})
 	w.depend(PgRewriteOID, v.RuleOID, 0, PgClassOID, r.OID, 0, 'i')
 	w.depend(PgRewriteOID, v.RuleOID, 0, PgClassOID, r.OID, 0, 'n')
 	for _, d := range v.Depends {
@@ -367,10 +400,14 @@ func (w *rowWriter) index(r *Relation, i *Index) {
 		}
 	}
 	keys = append(keys, i.Include...)
-	w.add(pgIndex, number(i.OID), number(r.OID), number(len(keys)), number(len(i.Columns)), flag(i.IsUnique()),
-		flag(i.NullsNotDistinct), flag(i.IsPrimary()), flag(i.Excludes != nil), flag(!i.Deferrable), flag(i.Clustered), flag(!i.Invalid),
-		flag(false), flag(!i.Unbuilt), flag(true), flag(i.Identifies), vector(keys), vector(collations), vector(classes),
-		vector(options), expr(joinExprs(exprs)), expr(i.Where))
+	w.add(pgIndex, cells{
+		"indexrelid": number(i.OID), "indrelid": number(r.OID), "indnatts": number(len(keys)), "indnkeyatts": number(len(i.Columns)),
+		"indisunique": flag(i.IsUnique()), "indnullsnotdistinct": flag(i.NullsNotDistinct), "indisprimary": flag(i.IsPrimary()),
+		"indisexclusion": flag(i.Excludes != nil), "indimmediate": flag(!i.Deferrable), "indisclustered": flag(i.Clustered),
+		"indisvalid": flag(!i.Invalid), "indcheckxmin": flag(false), "indisready": flag(!i.Unbuilt), "indislive": flag(true),
+		"indisreplident": flag(i.Identifies), "indkey": vector(keys), "indcollation": vector(collations), "indclass": vector(classes),
+		"indoption": vector(options), "indexprs": expr(joinExprs(exprs)), "indpred": expr(i.Where),
+	})
 	w.indexDepends(r, i)
 	w.functions(PgClassOID, i.OID, append(exprs, i.Where)...)
 }
@@ -416,16 +453,19 @@ func (w *rowWriter) constraint(r *Relation, k *Constraint) {
 	if k.Kind == Exclusion {
 		operators = array(r.IndexByOID(k.Index).Excludes)
 	}
-	t, values := pgConstraint, []types.Value{
-		number(k.OID), text(k.Name), number(r.Schema), char(r.DeclaredKind(k)), flag(k.Deferrable),
-		flag(k.Deferred), flag(k.Validated), number(r.OID), zero, number(k.Index), number(k.Parent), number(k.RefRelation),
-		char(update), char(remove), char(match), flag(!k.NotLocal), number(k.Inherited), flag(k.NoInherit || k.Kind != Check && k.Kind != NotNull && k.Parent == 0),
-		array(k.Columns), array(k.RefColumns), null, null, null, array(k.SetColumns), operators, expr(k.Expr),
+	t, values := pgConstraint, cells{
+		"oid": number(k.OID), "conname": text(k.Name), "connamespace": number(r.Schema), "contype": char(r.DeclaredKind(k)),
+		"condeferrable": flag(k.Deferrable), "condeferred": flag(k.Deferred), "convalidated": flag(k.Validated), "conrelid": number(r.OID),
+		"contypid": zero, "conindid": number(k.Index), "conparentid": number(k.Parent), "confrelid": number(k.RefRelation),
+		"confupdtype": char(update), "confdeltype": char(remove), "confmatchtype": char(match), "conislocal": flag(!k.NotLocal),
+		"coninhcount": number(k.Inherited), "connoinherit": flag(k.NoInherit || k.Kind != Check && k.Kind != NotNull && k.Parent == 0),
+		"conkey": array(k.Columns), "confkey": array(k.RefColumns), "confdelsetcols": array(k.SetColumns), "conexclop": operators,
+		"conbin": expr(k.Expr),
 	}
 	if w.level.Has(level.Catalogs) {
-		t, values = pgConstraint18, append(values, flag(!k.NotEnforced), flag(k.Period))
+		t, values["conenforced"], values["conperiod"] = pgConstraint18, flag(!k.NotEnforced), flag(k.Period)
 	}
-	w.add(t, values...)
+	w.add(t, values)
 	for _, num := range k.Columns {
 		w.depend(PgConstraintOID, k.OID, 0, PgClassOID, r.OID, num, 'a')
 	}

@@ -53,7 +53,10 @@ func (e *Edit) NewRule(name string) *Relation { return e.newRelation(&Schema{}, 
 
 func (w *rowWriter) rule(r *Relation) {
 	k := r.Rule
-	w.add(pgRewrite, number(r.OID), text(r.Name), number(k.Table), char(k.Event), char(k.Enabled), flag(k.Instead), text("<>"), text(r.View.SQL))
+	w.add(pgRewrite, cells{
+		"oid": number(r.OID), "rulename": text(r.Name), "ev_class": number(k.Table), "ev_type": char(k.Event), "ev_enabled": char(k.Enabled),
+		"is_instead": flag(k.Instead), "ev_qual": text("<>"), "ev_action": text(r.View.SQL),
+	})
 	w.depend(PgRewriteOID, r.OID, 0, PgClassOID, k.Table, 0, 'a')
 	for _, d := range r.View.Depends {
 		w.depend(PgRewriteOID, r.OID, 0, PgClassOID, d.Relation, d.Column, 'n')

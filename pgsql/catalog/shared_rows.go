@@ -35,33 +35,43 @@ var (
 
 func (w *rowWriter) shared(s *Shared) {
 	const utf8 = 6
-	w.add(sharedState, number(1), number(s.generation), number(s.authority), number(s.nextOID), number(s.own))
+	w.add(sharedState, cells{
+		"id": number(1), "generation": number(s.generation), "authority": number(s.authority), "next_oid": number(s.nextOID), "own": number(s.own),
+	})
 	for _, f := range s.Files {
-		w.add(sharedFile, number(f.Database), number(f.Template))
+		w.add(sharedFile, cells{"oid": number(f.Database), "template": number(f.Template)})
 	}
 	for _, set := range s.System {
-		w.add(sharedSetting, text(set))
+		w.add(sharedSetting, cells{"setting": text(set)})
 	}
 	for _, r := range s.Roles {
-		w.add(pgAuthID, number(r.OID), text(r.Name), flag(r.Superuser), flag(r.Inherit), flag(r.CreateRole), flag(r.CreateDB), flag(r.CanLogin),
-			flag(r.Replication), flag(r.BypassRLS), number(r.ConnectionLimit), expr(r.Password), r.ValidUntil)
+		w.add(pgAuthID, cells{
+			"oid": number(r.OID), "rolname": text(r.Name), "rolsuper": flag(r.Superuser), "rolinherit": flag(r.Inherit),
+			"rolcreaterole": flag(r.CreateRole), "rolcreatedb": flag(r.CreateDB), "rolcanlogin": flag(r.CanLogin),
+			"rolreplication": flag(r.Replication), "rolbypassrls": flag(r.BypassRLS), "rolconnlimit": number(r.ConnectionLimit),
+			"rolpassword": expr(r.Password), "rolvaliduntil": r.ValidUntil,
+		})
 	}
 	w.memberships(s)
 	for _, d := range s.Databases {
-		w.add(pgDatabase, number(d.OID), number(d.Owner), text(d.Name), text(d.Collate), text(d.CType), flag(d.Template), flag(d.AllowsConnections),
-			number(d.ConnectionLimit), types.ACLValue(d.ACL), number(utf8), char(d.Provider), zero, zero, number(d.DefaultTablespace()), d.icuValue())
+		w.add(pgDatabase, cells{
+			"oid": number(d.OID), "datdba": number(d.Owner), "datname": text(d.Name), "datcollate": text(d.Collate), "datctype": text(d.CType),
+			"datistemplate": flag(d.Template), "datallowconn": flag(d.AllowsConnections), "datconnlimit": number(d.ConnectionLimit),
+			"datacl": types.ACLValue(d.ACL), "encoding": number(utf8), "datlocprovider": char(d.Provider), "datfrozenxid": zero, "datminmxid": zero,
+			"dattablespace": number(d.DefaultTablespace()), "daticulocale": d.icuValue(),
+		})
 		if d.Level != level.V15 {
-			w.add(sharedSetting, text(levelSetting+oidText(d.OID)+"="+d.Level.String()))
+			w.add(sharedSetting, cells{"setting": text(levelSetting + oidText(d.OID) + "=" + d.Level.String())})
 		}
 	}
 	for i := range s.Tablespaces {
 		w.tablespace(&s.Tablespaces[i])
 	}
 	for _, c := range s.Settings {
-		w.add(pgDBRoleSetting, number(c.Database), number(c.Role), textArray(c.Config))
+		w.add(pgDBRoleSetting, cells{"setdatabase": number(c.Database), "setrole": number(c.Role), "setconfig": textArray(c.Config)})
 	}
 	for _, c := range s.Comments {
-		w.add(pgSHDescription, number(c.OID), number(c.Class), text(c.Text))
+		w.add(pgSHDescription, cells{"objoid": number(c.OID), "classoid": number(c.Class), "description": text(c.Text)})
 	}
 }
 

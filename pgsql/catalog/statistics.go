@@ -69,8 +69,11 @@ func (s *Statistics) Needs() (all []Named) {
 var pgStatisticExt = newTable("pg_statistic_ext", `oid* stxrelid stxname stxnamespace stxowner stxstattarget stxkeys stxkind stxexprs`)
 
 func (s *Statistics) row(w *rowWriter, x *Entity) {
-	w.add(pgStatisticExt, number(x.OID), number(s.Table), text(x.Name), number(x.Schema), number(x.Owner), number(s.Target),
-		vector(s.Columns), textArray(strings.Split(s.Kinds, "")), expr(joinExprs(s.Exprs)))
+	w.add(pgStatisticExt, cells{
+		"oid": number(x.OID), "stxrelid": number(s.Table), "stxname": text(x.Name), "stxnamespace": number(x.Schema), "stxowner": number(x.Owner),
+		"stxstattarget": number(s.Target), "stxkeys": vector(s.Columns), "stxkind": textArray(strings.Split(s.Kinds, "")),
+		"stxexprs": expr(joinExprs(s.Exprs)),
+	})
 	for _, num := range s.Columns {
 		w.depend(x.Class, x.OID, 0, PgClassOID, s.Table, num, 'a')
 	}

@@ -81,19 +81,21 @@ func (s *Subscription) row(w *rowWriter, x *Entity) {
 	if s.Slot != "" {
 		slot = text(s.Slot)
 	}
-	t, values := pgSubscription, []types.Value{
-		number(x.OID), number(s.Database), types.LSNValue(s.Skip), text(x.Name), number(x.Owner), flag(s.Enabled), flag(s.Binary),
-		s.streaming(), char('d'), flag(s.DisableOnError), text(s.Connection), slot, text(s.SynchronousCommit), textArray(s.Publications),
+	t, values := pgSubscription, cells{
+		"oid": number(x.OID), "subdbid": number(s.Database), "subskiplsn": types.LSNValue(s.Skip), "subname": text(x.Name),
+		"subowner": number(x.Owner), "subenabled": flag(s.Enabled), "subbinary": flag(s.Binary), "substream": s.streaming(),
+		"subtwophasestate": char('d'), "subdisableonerr": flag(s.DisableOnError), "subconninfo": text(s.Connection), "subslotname": slot,
+		"subsynccommit": text(s.SynchronousCommit), "subpublications": textArray(s.Publications),
 	}
 	if w.level.Has(level.Catalogs) {
-		t, values = pgSubscription18, append(values, s.origin(), flag(!s.PasswordOptional), flag(!s.AsTableOwner))
+		t, values["suborigin"], values["subpasswordrequired"], values["subrunasowner"] = pgSubscription18, s.origin(), flag(!s.PasswordOptional), flag(!s.AsTableOwner)
 	}
-	w.add(t, values...)
-	w.add(ownSubscription, number(x.OID), flag(s.OnlyLocal))
-	w.add(pgReplicationOrigin, number(x.OID), text("pg_"+oidText(x.OID)))
-	w.add(ownOrigin, number(x.OID))
+	w.add(t, values)
+	w.add(ownSubscription, cells{"oid": number(x.OID), "only_local": flag(s.OnlyLocal)})
+	w.add(pgReplicationOrigin, cells{"roident": number(x.OID), "roname": text("pg_" + oidText(x.OID))})
+	w.add(ownOrigin, cells{"id": number(x.OID)})
 	for _, t := range s.Tables {
-		w.add(pgSubscriptionRel, number(x.OID), number(t.OID), char(t.State))
+		w.add(pgSubscriptionRel, cells{"srsubid": number(x.OID), "srrelid": number(t.OID), "srsubstate": char(t.State)})
 	}
 }
 

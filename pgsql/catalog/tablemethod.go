@@ -31,7 +31,7 @@ func (*TableMethod) describe(_ *Printer, x *Entity) string { return x.Name }
 var pgAm = newTable("pg_am", `oid* amname amhandler amtype`)
 
 func (m *TableMethod) row(w *rowWriter, x *Entity) {
-	w.add(pgAm, number(x.OID), text(x.Name), number(m.Handler), char('t'))
+	w.add(pgAm, cells{"oid": number(x.OID), "amname": text(x.Name), "amhandler": number(m.Handler), "amtype": char('t')})
 }
 
 func readTableMethod(v []types.Value) *Entity {

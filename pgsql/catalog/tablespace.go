@@ -52,9 +52,12 @@ var pgTablespace = newTable("pg_tablespace", `oid* spcname spcowner spcacl spcop
 func (t *Tablespace) locationSetting() string { return "location of " + oidText(t.OID) + "=" }
 
 func (w *rowWriter) tablespace(t *Tablespace) {
-	w.add(pgTablespace, number(t.OID), text(t.Name), number(t.Owner), types.ACLValue(t.ACL), textArray(t.Options))
+	w.add(pgTablespace, cells{
+		"oid": number(t.OID), "spcname": text(t.Name), "spcowner": number(t.Owner), "spcacl": types.ACLValue(t.ACL),
+		"spcoptions": textArray(t.Options),
+	})
 	if t.Location != "" {
-		w.add(sharedSetting, text(t.locationSetting()+t.Location))
+		w.add(sharedSetting, cells{"setting": text(t.locationSetting() + t.Location)})
 	}
 }
 

@@ -58,7 +58,10 @@ func (*TextParser) Needs() []Named { return nil }
 func (*TextParser) describe(p *Printer, x *Entity) string { return p.Catalog.NameOf(x, p.Path) }
 
 func (t *TextParser) row(w *rowWriter, x *Entity) {
-	w.add(pgTSParser, number(x.OID), text(x.Name), number(x.Schema), number(t.Start), number(t.Token), number(t.End), number(t.Headline), number(t.Types))
+	w.add(pgTSParser, cells{
+		"oid": number(x.OID), "prsname": text(x.Name), "prsnamespace": number(x.Schema), "prsstart": number(t.Start), "prstoken": number(t.Token),
+		"prsend": number(t.End), "prsheadline": number(t.Headline), "prslextype": number(t.Types),
+	})
 }
 
 func readTextParser(v []types.Value) *Entity {
@@ -71,7 +74,9 @@ func (*TextTemplate) Needs() []Named { return nil }
 func (*TextTemplate) describe(p *Printer, x *Entity) string { return p.Catalog.NameOf(x, p.Path) }
 
 func (t *TextTemplate) row(w *rowWriter, x *Entity) {
-	w.add(pgTSTemplate, number(x.OID), text(x.Name), number(x.Schema), number(t.Init), number(t.Lexize))
+	w.add(pgTSTemplate, cells{
+		"oid": number(x.OID), "tmplname": text(x.Name), "tmplnamespace": number(x.Schema), "tmplinit": number(t.Init), "tmpllexize": number(t.Lexize),
+	})
 }
 
 func readTextTemplate(v []types.Value) *Entity {

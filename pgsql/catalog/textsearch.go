@@ -151,7 +151,10 @@ func (d *Dictionary) Needs() []Named {
 func (*Dictionary) describe(p *Printer, x *Entity) string { return p.Catalog.NameOf(x, p.Path) }
 
 func (d *Dictionary) row(w *rowWriter, x *Entity) {
-	w.add(pgTSDict, x.inSchemaRow(number(d.Template), expr(d.Options))...)
+	w.add(pgTSDict, cells{
+		"oid": number(x.OID), "dictname": text(x.Name), "dictnamespace": number(x.Schema), "dictowner": number(x.Owner),
+		"dicttemplate": number(d.Template), "dictinitoption": expr(d.Options),
+	})
 }
 
 func readDictionary(v []types.Value) *Entity {
@@ -183,9 +186,13 @@ func (c *TextConfig) row(w *rowWriter, x *Entity) {
 	count := map[textsearch.Kind]int64{}
 	for _, m := range c.Map {
 		count[m.Kind]++
-		w.add(pgTSConfigMap, number(x.OID), number(int64(m.Kind)), number(count[m.Kind]), number(m.Dictionary))
+		w.add(pgTSConfigMap, cells{
+			"mapcfg": number(x.OID), "maptokentype": number(int64(m.Kind)), "mapseqno": number(count[m.Kind]), "mapdict": number(m.Dictionary),
+		})
 	}
-	w.add(pgTSConfig, x.inSchemaRow(number(c.Parser))...)
+	w.add(pgTSConfig, cells{
+		"oid": number(x.OID), "cfgname": text(x.Name), "cfgnamespace": number(x.Schema), "cfgowner": number(x.Owner), "cfgparser": number(c.Parser),
+	})
 }
 
 func readTextConfig(v []types.Value) *Entity {

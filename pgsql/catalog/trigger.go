@@ -134,9 +134,13 @@ func (w *rowWriter) trigger(r *Relation, t *Trigger) {
 	for _, a := range t.Args {
 		args = append(append(args, a...), 0)
 	}
-	w.add(pgTrigger, number(t.OID), number(r.OID), number(t.Parent), text(t.Name), number(t.Function), number(int(t.Type)), char(t.Enabled),
-		flag(false), zero, zero, number(t.Constraint), flag(t.Deferrable), flag(t.Deferred), number(len(t.Args)),
-		vector(t.Columns), types.BlobValue(args), expr(t.When), expr(t.OldTable), expr(t.NewTable))
+	w.add(pgTrigger, cells{
+		"oid": number(t.OID), "tgrelid": number(r.OID), "tgparentid": number(t.Parent), "tgname": text(t.Name), "tgfoid": number(t.Function),
+		"tgtype": number(int(t.Type)), "tgenabled": char(t.Enabled), "tgisinternal": flag(false), "tgconstrrelid": zero, "tgconstrindid": zero,
+		"tgconstraint": number(t.Constraint), "tgdeferrable": flag(t.Deferrable), "tginitdeferred": flag(t.Deferred), "tgnargs": number(len(t.Args)),
+		"tgattr": vector(t.Columns), "tgargs": types.BlobValue(args), "tgqual": expr(t.When), "tgoldtable": expr(t.OldTable),
+		"tgnewtable": expr(t.NewTable),
+	})
 	w.depend(PgTriggerOID, t.OID, 0, PgClassOID, r.OID, 0, 'a')
 	if t.Function >= FirstUserOID {
 		w.depend(PgTriggerOID, t.OID, 0, PgProcOID, t.Function, 0, 'n')
