@@ -38,8 +38,22 @@ func (d *dropper) dropFunction(f *catalog.Function, name string) {
 			d.dropDependentType(t, name)
 		}
 	}
+	for _, other := range d.names.Catalog.Functions() {
+		if d.bodyCalls(other, f) {
+			d.dropDependentFunction(other, name)
+		}
+	}
 	d.triggerUsers(name, func(t *catalog.Trigger) bool { return t.Function == uint32(f.OID) })
 	d.users(name, func(text string) bool { return slices.Contains(catalog.UsedFunctions(text), uint32(f.OID)) })
+}
+
+// bodyCalls tells whether a function with BEGIN ATOMIC or RETURN calls f for certain. Earlier releases have noted all functions of a
+// name for each call, so a body that names several of them may not mean f.
+func (d *dropper) bodyCalls(caller, f *catalog.Function) bool {
+	names := func(g *catalog.Function) bool {
+		return slices.Contains(caller.Names, catalog.Named{Class: catalog.PgProcOID, OID: uint32(g.OID)})
+	}
+	return names(f) && !slices.ContainsFunc(d.names.Catalog.FunctionsNamed(f.SchemaOID, f.Name), func(g *catalog.Function) bool { return g != f && names(g) })
 }
 
 // users notes what has a text that uses something.

@@ -26,7 +26,7 @@ func (d *Planner) atomicText(f *catalog.Function, s *ast.CreateFunctionStmt) (st
 	called := d.calledIn(f, d.freshBody(s))
 	if s.Return != nil {
 		d.qualifyBody(body.Return, called)
-		return "SELECT " + ast.String(body.Return), d.namedIn(body.Return)
+		return "SELECT " + ast.String(body.Return), d.namedIn(body.Return, called)
 	}
 	var b strings.Builder
 	for i, stmt := range body.Body {
@@ -40,11 +40,12 @@ func (d *Planner) atomicText(f *catalog.Function, s *ast.CreateFunctionStmt) (st
 		}
 		b.WriteString(" " + strings.TrimSpace(text) + ";")
 	}
-	return b.String(), d.namedIn(body.Body)
+	return b.String(), d.namedIn(body.Body, called)
 }
 
-// namedIn returns the relations and functions of users that a qualified syntax tree names. Of a function these are all with its name.
-func (d *Planner) namedIn(n any) (all []catalog.Named) {
+// namedIn returns the relations and functions of users that a qualified syntax tree names. For a call that is not in called,
+// these are all functions with its name.
+func (d *Planner) namedIn(n any, called map[int]*catalog.Function) (all []catalog.Named) {
 	cat := d.names.Catalog
 	note := func(class, oid uint32) {
 		if named := (catalog.Named{Class: class, OID: oid}); oid >= catalog.FirstUserOID && !slices.Contains(all, named) {
@@ -58,7 +59,9 @@ func (d *Planner) namedIn(n any) (all []catalog.Named) {
 			}
 		} else if r := d.sequenceOfCall(n); r != nil {
 			note(catalog.PgClassOID, r.OID)
-		} else if call, ok := n.(*ast.FuncCall); ok && len(call.Name) == 2 && cat.Schema(call.Name[0]) != nil {
+		} else if call, ok := n.(*ast.FuncCall); ok && called[call.Pos()] != nil {
+			note(catalog.PgProcOID, uint32(called[call.Pos()].OID))
+		} else if ok && len(call.Name) == 2 && cat.Schema(call.Name[0]) != nil {
 			for _, f := range cat.FunctionsNamed(cat.Schema(call.Name[0]).OID, call.Name[1]) {
 				note(catalog.PgProcOID, uint32(f.OID))
 			}
