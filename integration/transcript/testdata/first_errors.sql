@@ -39,4 +39,11 @@ DROP FUNCTION one(int);
 DROP FUNCTION one(text);
 DROP FUNCTION one(int) CASCADE;
 SELECT two();
+-- A new type for a column does not validate a constraint that is NOT VALID.
+CREATE TABLE unchecked (id int, a smallint);
+INSERT INTO unchecked VALUES (20, 1);
+ALTER TABLE unchecked ADD CHECK (a = 7 OR id <> 20) NOT VALID, ADD FOREIGN KEY (a) REFERENCES tree NOT VALID;
+ALTER TABLE unchecked ALTER a TYPE smallint USING 0;
+SELECT * FROM unchecked;
+INSERT INTO unchecked VALUES (20, 1);
 DROP SCHEMA first_errors CASCADE;

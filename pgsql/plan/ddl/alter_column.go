@@ -447,6 +447,8 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	case keeps:
 	case domain != c.Domain, c.Physical == t.old.RowID, slices.ContainsFunc(t.r.Indexes, (*catalog.Index).Asserted):
 		t.again = true
+	case slices.ContainsFunc(t.r.Constraints, func(k *catalog.Constraint) bool { return !k.Validated && slices.Contains(k.Columns, c.Num) }):
+		t.again = true // an UPDATE would apply the constraint to the rows that it leaves unchecked
 	default:
 		t.update = append(t.update, c.Physical+" = "+value)
 	}
