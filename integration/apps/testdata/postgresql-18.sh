@@ -16,9 +16,10 @@ INSERT INTO boat (kind, length, tows) VALUES ($1, $2, 1) \bind bireme 36.9 \send
 \endpipeline
 END
 together 3 sh -c 'pgbench --no-vacuum --client 2 --transactions 20 --protocol prepared'
-printf '\\%s\n' d{,a,A,Ac,Af,Ao,Ap,b,c,config,C,D,E,es,et,eu,ew,f,F,Fd,Fp,Ft,g,i,l,L,m,n,o,O,P,Rp,Rs,s,t,T,u,v,x,y}+ d{d,dp,p,rds,rg,X} l+ |
+printf '\\%s\n' d{,a,A,Ac,Af,Ao,Ap,b,c,config,C,D,E,es,et,eu,ew,f,F,Fd,Fp,Ft,g,i,l,L,m,n,o,O,P,Rp,s,t,T,u,v,x,y}+ d{d,dp,p,rds,rg,Rs,X} l+ |
   psql -Xq -o /dev/null 2>errors
 if grep ERROR errors; then exit 1; fi
+[ "$PGUSER" != postgres ] || sql -c '\dRs+' # only a superuser may read the connection strings
 says 'kept BEFORE INSERT' psql -X -c '\d+ boat'
 says 'RETURN NEW' sql -c '\sf keep' -c '\sv big'
 pg_dump --no-statistics --restrict-key key -f before.sql
