@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"time"
 
@@ -144,6 +145,9 @@ func (o *oracle) record(name string) ([]Exchange, error) {
 	if err := o.create(database, from); err != nil {
 		return nil, err
 	}
+	if err := o.resetTablespace(name); err != nil {
+		return nil, err
+	}
 	for _, file := range o.suite.prerequisites(name) {
 		if file != setupFile {
 			if err := o.psql(o.dsn.Host, database, file); err != nil {
@@ -162,6 +166,25 @@ func (o *oracle) record(name string) ([]Exchange, error) {
 
 // create makes a database anew.
 func (o *oracle) create(name, template string) error {
+	return o.exec("DROP DATABASE IF EXISTS "+name+" WITH (FORCE)", "CREATE DATABASE "+name+" TEMPLATE "+template+" STRATEGY file_copy")
+}
+
+// resetTablespace leaves the tablespace of the suite as a file expects it. A tablespace belongs to the whole server, and in the suite
+// of 18 the setup makes it and another file drops it.
+func (o *oracle) resetTablespace(file string) error {
+	const create, drop = "CREATE TABLESPACE regress_tblspace LOCATION ''", "DROP TABLESPACE IF EXISTS regress_tblspace"
+	setup, err := o.suite.script(setupFile)
+	switch {
+	case err != nil || !strings.Contains(setup, create):
+		return err
+	case file == setupFile:
+		return o.exec(drop)
+	}
+	return o.exec(drop, "SET allow_in_place_tablespaces = on", create)
+}
+
+// exec runs statements in the database that the server was started with.
+func (o *oracle) exec(statements ...string) error {
 	ctx, done := context.WithTimeout(context.Background(), fileLimit)
 	defer done()
 	conn, err := pgconn.Connect(ctx, o.dsn.String())
@@ -169,10 +192,7 @@ func (o *oracle) create(name, template string) error {
 		return err
 	}
 	defer conn.Close(ctx)
-	for _, sql := range []string{
-		"DROP DATABASE IF EXISTS " + name + " WITH (FORCE)",
-		"CREATE DATABASE " + name + " TEMPLATE " + template + " STRATEGY file_copy",
-	} {
+	for _, sql := range statements {
 		if err := conn.Exec(ctx, sql).Close(); err != nil {
 			return fmt.Errorf("%s: %w", sql, err)
 		}
