@@ -17,6 +17,12 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 	switch function {
 	case "pg_sleep":
 		return types.TextValue(""), f.sleep(args[0].Float64())
+	case "pg_sleep_for_interval":
+		span := types.IntervalOf(args[0])
+		return types.TextValue(""), f.sleep((30*float64(span.Months)+float64(span.Days))*24*60*60 + float64(span.Micros)/1e6)
+	case "pg_sleep_until_timestamptz":
+		sinceEpoch := time.Since(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))
+		return types.TextValue(""), f.sleep(float64(args[0].Int64())/1e6 - sinceEpoch.Seconds())
 	case "pg_cancel_backend", "pg_terminate_backend":
 		return f.callSignal(function, args)
 	case builtin.CurrentOf.Name:

@@ -31,6 +31,9 @@ func (p *player) play(e Exchange) (Answer, error) {
 		p.startup = e.Request
 		return p.connect()
 	}
+	if strings.HasPrefix(e.SQL, "SELECT wait_for_hot_stats()") { // It counts as unanswered, without the wait.
+		return Answer{}, errors.New("the statement waits 30 seconds for a heap-only tuple, and Polyreme has none")
+	}
 	if p.conn == nil {
 		if _, err := p.connect(); err != nil {
 			return Answer{}, err
