@@ -183,12 +183,14 @@ func (r *run) finish(e event) error {
 		}
 		return err
 	}
-	if err := r.generate(e); err != nil {
+	if err := r.compute(e.Generated, e.frame); err != nil {
 		return err
 	}
-	if strays, err := r.strays(e); strays {
-		return r.move(e, err)
-	} else if err != nil {
+	strays, outside := r.strays(e)
+	if strays { // The policies test the row after the triggers of its new partition.
+		return r.move(e, outside)
+	}
+	if err := cmp.Or(r.checkRow(e.up(), plan.WhenComputed), outside); err != nil {
 		return err
 	}
 	if err := r.verify(e); err != nil {

@@ -46,4 +46,22 @@ ALTER TABLE unchecked ADD CHECK (a = 7 OR id <> 20) NOT VALID, ADD FOREIGN KEY (
 ALTER TABLE unchecked ALTER a TYPE smallint USING 0;
 SELECT * FROM unchecked;
 INSERT INTO unchecked VALUES (20, 1);
+-- A policy tests a row that moves after the triggers of its new partition.
+CREATE TABLE moving (k int, n int) PARTITION BY LIST (k);
+CREATE TABLE moving_1 PARTITION OF moving FOR VALUES IN (1);
+CREATE TABLE moving_2 PARTITION OF moving FOR VALUES IN (2);
+INSERT INTO moving VALUES (1, 0);
+CREATE FUNCTION adds_one() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.n := NEW.n + 1; RETURN NEW; END';
+CREATE TRIGGER adds_one BEFORE INSERT ON moving_2 FOR EACH ROW EXECUTE FUNCTION adds_one();
+ALTER TABLE moving ENABLE ROW LEVEL SECURITY;
+CREATE POLICY even ON moving USING (true) WITH CHECK (n % 2 = 0);
+CREATE ROLE first_errors_mover;
+GRANT USAGE ON SCHEMA first_errors TO first_errors_mover;
+GRANT ALL ON moving TO first_errors_mover;
+SET ROLE first_errors_mover;
+UPDATE moving SET k = 2, n = 2;
+UPDATE moving SET k = 3, n = 1;
+UPDATE moving SET k = 2, n = 1 RETURNING *;
+RESET ROLE;
 DROP SCHEMA first_errors CASCADE;
+DROP ROLE first_errors_mover;
