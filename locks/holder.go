@@ -41,7 +41,9 @@ const (
 )
 
 // NewHolder returns the Holder of the session with a PID.
-func (c *Client) NewHolder(pid uint32) *Holder { return &Holder{client: c, pid: pid, budget: 8 * RowsMax} }
+func (c *Client) NewHolder(pid uint32) *Holder {
+	return &Holder{client: c, pid: pid, budget: 8 * RowsMax}
+}
 
 // Crowded tells whether the Holder has so many locks that it should take no more of single rows: each takes memory here and on the leader.
 func (h *Holder) Crowded() bool { return len(h.list) > h.budget }

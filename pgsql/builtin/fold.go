@@ -105,7 +105,7 @@ func (e *Env) compute(sql string, first types.Value, rest []types.Value) (types.
 type fold struct {
 	flags               FoldFlags
 	step, inverse, same Formula
-	begun bool
+	begun               bool
 	start               types.Value
 
 	state types.Value

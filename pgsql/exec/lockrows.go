@@ -147,12 +147,12 @@ const (
 
 type lockRows struct {
 	*LockRows
-	r              *Run
+	r                         *Run
 	input, recheck, unmatched iterator
-	stash          stash
-	batch          Batch
-	given          int64
-	exhausted      bool
+	stash                     stash
+	batch                     Batch
+	given                     int64
+	exhausted                 bool
 }
 
 func (n *LockRows) open(r *Run) iterator {
