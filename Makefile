@@ -91,19 +91,19 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(MEMORY) go test -count=1 -timeout $(if $(SEEDS),0,30m) ./internal/simtest -sim.seeds=$(or $(SEEDS),0)
 
 # Each test of integration is run by exactly one of the next two targets, or by regress.
-LONG_PACKAGES := backup console drivers dumps extensions hostile manual monitoring replication
+LONG_PACKAGES := backup console drivers dumps extensions hostile manual monitoring psql replication
 RESTORES      := ^Test(Directory|ArchivesOfReleases|ArchiveOfTheLastRelease)$$
 
-integration: build ## real processes: clusters, upgrades, restores, schedules, psql
+integration: build ## real processes: clusters, upgrades, restores, schedules
 	export PG_VERSION=$(SUITE); scripts/pg-regress-sources.sh; go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v $(patsubst %,-e '/%$$',$(LONG_PACKAGES) regress random generated states))
 	go test -count=1 ./integration/backup -run '$(RESTORES)'
 	$(MEMORY) scripts/with-postgres.sh go test -count=1 ./integration/isolation/random
-	$(MEMORY) go test -count=1 ./integration/generated ./integration/hostile/states
+	$(MEMORY) go test -count=1 ./integration/generated
 
-integration-long: build ## drivers, dumps, S3, the console, monitoring, the manual, hostile statements and three real programs
+integration-long: build ## drivers, psql, dumps, S3, the console, monitoring, the manual, hostile statements and three real programs
 	go test -count=1 -timeout 30m $(addprefix ./integration/,$(filter-out backup,$(LONG_PACKAGES)))
 	go test -count=1 -timeout 30m ./integration/backup -skip '$(RESTORES)'
-	$(MEMORY) go test -count=1 ./integration/isolation/specs
+	$(MEMORY) go test -count=1 ./integration/isolation/specs ./integration/hostile/states
 	go test -count=1 -tags postgres18 ./integration/transcript -run '^TestLevel18$$'
 	go test -count=1 -tags apps ./integration/apps -run 'TestApps/(node-pg-migrate|pg-boss|sequelize)'
 
