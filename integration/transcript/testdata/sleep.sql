@@ -2,7 +2,7 @@
 SELECT pg_sleep(0.02), clock_timestamp() - statement_timestamp() >= '20 ms' AS slept;
 SELECT pg_sleep_for('20 ms'), clock_timestamp() - statement_timestamp() >= '20 ms' AS slept;
 SELECT pg_sleep_until(now() + '20 ms'), clock_timestamp() - now() >= '19 ms' AS slept;
-SELECT pg_sleep_for('-1 day'), pg_sleep_until('2001-01-01'), pg_sleep_until('-infinity'), pg_sleep_for(NULL) IS NULL AS strict;
+SELECT pg_sleep_for('-1 day'), pg_sleep_until('1999-01-01'), pg_sleep_until('-infinity'), pg_sleep_for(NULL) IS NULL AS strict;
 SET statement_timeout = '20ms';
 SELECT pg_sleep_for('1 year');
 SELECT pg_sleep_until('infinity');
