@@ -91,7 +91,7 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(MEMORY) go test -count=1 -timeout $(if $(SEEDS),0,30m) ./internal/simtest -sim.seeds=$(or $(SEEDS),0)
 
 # Each test of integration is run by exactly one of the next two targets, or by regress.
-LONG_PACKAGES := backup console drivers dumps extensions hostile manual monitoring psql replication
+LONG_PACKAGES := backup console drivers dumps extensions hostile manual monitoring psql replication security workloads
 RESTORES      := ^Test(Directory|ArchivesOfReleases|ArchiveOfTheLastRelease)$$
 
 integration: build ## real processes: clusters, upgrades, restores, schedules
@@ -100,7 +100,7 @@ integration: build ## real processes: clusters, upgrades, restores, schedules
 	$(MEMORY) scripts/with-postgres.sh go test -count=1 ./integration/isolation/random
 	$(MEMORY) go test -count=1 ./integration/generated
 
-integration-long: build ## drivers, psql, dumps, S3, the console, monitoring, the manual, hostile statements and three real programs
+integration-long: build ## drivers, psql, TLS, workloads, dumps, S3, the console, monitoring, the manual, hostile statements and three real programs
 	go test -count=1 -timeout 30m $(addprefix ./integration/,$(filter-out backup,$(LONG_PACKAGES)))
 	go test -count=1 -timeout 30m ./integration/backup -skip '$(RESTORES)'
 	$(MEMORY) go test -count=1 ./integration/isolation/specs ./integration/hostile/states
