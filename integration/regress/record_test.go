@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	recordingFormat = "2" // part of the hash: raise it when what is recorded changes
+	recordingFormat = "3" // part of the hash: raise it when what is recorded changes
 	fileLimit       = 5 * time.Minute
 	recordedAnswer  = 2 * time.Minute
 	database        = "regression" // the name that the suite expects
@@ -58,7 +58,8 @@ func newOracle(dsn, client string, s *suite) (*oracle, error) {
 	}
 	defer conn.Close(context.Background())
 	o.version = conn.ParameterStatus("server_version")
-	return o, nil
+	// The suite expects a server without pg_stat_statements. With it, each EXPLAIN VERBOSE would end in a query identifier.
+	return o, o.exec("ALTER SYSTEM SET compute_query_id = off", "SELECT pg_reload_conf()")
 }
 
 // recording returns what PostgreSQL answers to a file, from the cache if it is there.
