@@ -32,8 +32,12 @@ func (r *run) askSmith(seed, statements int) {
 	}
 }
 
-// failsAlike tells whether a statement fails on PostgreSQL with a message. PostgreSQL, too, has XX000 for an OID of nothing.
+// failsAlike tells whether a statement fails on PostgreSQL with a message. PostgreSQL, too, has XX000 for an OID of nothing, if its
+// plan makes the call that is given the OID.
 func (r *run) failsAlike(statement, message string) bool {
+	if strings.HasPrefix(message, "cache lookup failed for text search configuration") {
+		statement = "SELECT to_tsvector(" + strings.TrimPrefix(message, "cache lookup failed for text search configuration") + "::oid::regconfig, 'a')"
+	}
 	theirs := r.connect(r.oracle, "generated")
 	theirs.must("SET statement_timeout = '5s'; BEGIN")
 	defer theirs.must("ROLLBACK")
