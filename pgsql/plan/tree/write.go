@@ -161,21 +161,31 @@ func (i *Insert) Assignments(values []Expr) (set []Assignment) {
 // from the hidden rows just as well then, and can use them for joins.
 func unguarded(r *Entry, where Expr) (plain Expr) {
 	var filter Expr
-	var all []Expr
-	for _, x := range Conjuncts(where) {
-		guard, ok := x.(*Template)
-		if ok && guard.SQL == guardSQL && r.Kind == RelationEntry && !Contains(guard.Args[0], func(y Expr) bool {
+	given := Conjuncts(where)
+	rest := slices.Clone(given) // nil for those that have gone into the filter
+	for i, x := range given {
+		guard, guarded := Guarded(x)
+		if guard == nil || r.Kind != RelationEntry || Contains(guard, func(y Expr) bool {
 			v, isVar := y.(*Var)
 			return isVar && v.Entry != r && v.Entry.Owner == r.Owner
 		}) {
-			filter, x = Both(filter, guard.Args[0]), guard.Args[1]
+			continue
 		}
-		all = append(all, x)
+		// The conditions of a guard stand before it, too, perhaps as copies. Each of them must run once.
+		before := slices.Clone(given[:i])
+		for _, test := range Conjuncts(guard) {
+			at := slices.IndexFunc(before, func(y Expr) bool { return y != nil && (y == test || Equal(y, test)) })
+			if at < 0 || rest[at] != nil {
+				filter = Both(filter, test)
+			}
+			if at >= 0 {
+				before[at], rest[at] = nil, nil
+			}
+		}
+		rest[i] = guarded
 	}
-	for _, x := range all { // the conditions of a guard stand beside it, too
-		if !slices.Contains(Conjuncts(filter), x) {
-			plain = Both(plain, x)
-		}
+	for _, x := range rest {
+		plain = Both(plain, x)
 	}
 	if filter != nil {
 		r.Filter = filter
