@@ -39,6 +39,10 @@ const (
 	// RoleRules: each membership has its own options INHERIT and SET, and CREATEROLE reaches only the roles that its holder administers.
 	// Roles belong to the cluster, so the level of the first database decides.
 	RoleRules = V18
+	// Multiranges: a multirange type has the owner and the privileges of its range type.
+	Multiranges = V18
+	// TriggerRoles: a deferred trigger runs as the role that changed the row, not as the role that commits.
+	TriggerRoles = V18
 	// KeptStatistics: a table with autovacuum_enabled = false is analyzed only by ANALYZE, so restored statistics stay.
 	// A superuser may update the sizes in pg_class, and pg_stat_have_stats works.
 	KeptStatistics = V18
@@ -74,8 +78,14 @@ const (
 	EdgeCases = V18
 	// BareColumns: pg_get_viewdef leaves out the name of the table before the columns of a query that has only one.
 	BareColumns = V18
-	// ExplainDetails: EXPLAIN shows the definitions of windows, rows with two decimals, and with ANALYZE the buffers.
+	// ExplainDetails: EXPLAIN has the text of version 18. It names windows and the columns of sub-queries, marks disabled operators,
+	// and with ANALYZE shows buffers, searches of indexes and rows with two decimals. VERBOSE does not include the option WAY.
 	ExplainDetails = V18
+	// PresortedAggregates: one sort may serve aggregates with ORDER BY or DISTINCT, and the other aggregates then get the rows in that order.
+	PresortedAggregates = V18
+	// RangeComparisons: "x <@ range" with a constant range is a comparison with its bounds, which an index can serve. NULL is then not
+	// in an empty range, and in one without bounds.
+	RangeComparisons = V18
 	// LockRules: NOWAIT gets a table for which others only wait behind the same transaction, and pg_get_publication_tables waits for DDL.
 	LockRules = V18
 )
