@@ -88,6 +88,9 @@ func (c *Catalog) Object(class, oid uint32) *Object {
 	case PgTypeOID:
 		if t := c.TypeByOID(types.OID(oid)); t != nil && t.Elem != 0 && t.Kind == 'b' {
 			return c.Object(class, uint32(t.Elem))
+		} else if t != nil && t.Kind == 'm' && c.Level.Has(level.Multiranges) {
+			ranges, _ := types.RangeKin(t.OID)
+			return c.Object(class, uint32(ranges))
 		} else if t != nil {
 			o.Kind, o.Word, o.Name, o.Owner, o.Schema = acl.Type, "type", t.Name, t.Owner, t.Schema
 		} else if types.IsBuiltin(types.OID(oid)) {
@@ -270,7 +273,7 @@ func (c *Catalog) Holdings(role uint32) (all []Holding) {
 		}
 	}
 	for _, t := range c.types.all() {
-		if (t.Kind != 'b' || t.Form != nil) && t.Relation == 0 {
+		if (t.Kind != 'b' || t.Form != nil) && t.Relation == 0 && (t.Kind != 'm' || !c.Level.Has(level.Multiranges)) {
 			note(c.Object(PgTypeOID, uint32(t.OID)))
 		}
 	}

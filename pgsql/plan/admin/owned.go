@@ -81,7 +81,7 @@ func (p Planner) ReassignOwned(s *ast.ReassignOwnedStmt) *ddl.Change {
 			case h.Class == catalog.PgExtensionOID:
 				p.ddl.Edit.Extension(h.OID).Owner = to
 			default:
-				p.ddl.Edit.Type(types.OID(h.OID)).Owner = to
+				p.ddl.GiveType(types.OID(h.OID), to)
 			}
 		}
 	}

@@ -5,11 +5,13 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -320,6 +322,18 @@ func (d *Planner) renameSchema(s *ast.RenameStmt) *Change {
 	return d.Finish()
 }
 
+// GiveType gives a declared type another owner.
+func (d *Planner) GiveType(oid types.OID, owner uint32) {
+	t := d.Edit.Type(oid)
+	if ranges, multiranges := types.RangeKin(t.OID); d.has(level.Multiranges) && t.Kind == 'm' {
+		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot alter multirange type %s", d.typeText(t.OID)).
+			WithHint("You can alter type %s, which will alter the multirange type as well.", d.typeText(ranges)))
+	} else if d.has(level.Multiranges) && t.Kind == 'r' {
+		d.Edit.Type(multiranges).Owner = owner
+	}
+	t.Owner = owner
+}
+
 // AlterOwner plans ALTER … OWNER TO of schemas and types.
 func (d *Planner) AlterOwner(s *ast.AlterOwnerStmt) *Change {
 	if IsEntity(s.Object) {
@@ -329,7 +343,7 @@ func (d *Planner) AlterOwner(s *ast.AlterOwnerStmt) *Change {
 		if rel := d.composite(s.Names); rel != nil {
 			d.Edit.Relation(d.names.NamedRelation(rel).OID).Owner = d.names.RoleOf(s.NewOwner).OID
 		} else {
-			d.Edit.Type(d.declaredType(s.Names).OID).Owner = d.names.RoleOf(s.NewOwner).OID
+			d.GiveType(d.declaredType(s.Names).OID, d.names.RoleOf(s.NewOwner).OID)
 		}
 		return d.Finish()
 	}
