@@ -208,6 +208,15 @@ func (h *host) EnterAction(owner uint32) (leave func()) {
 	return func() { restore(); h.calls.triggers-- }
 }
 
+// Role implements modify.Host.
+func (h *host) Role() uint32 {
+	_, me := (*Session)(h).authority()
+	return me
+}
+
+// ActAs implements modify.Host.
+func (h *host) ActAs(role uint32) (restore func()) { return (*Session)(h).actAs(role) }
+
 // CallTrigger implements modify.Host.
 func (h *host) CallTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger) (row []types.Value, err error) {
 	if (*Session)(h).skipsTrigger(t) {

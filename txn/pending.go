@@ -21,6 +21,7 @@ type Duty struct {
 	Of         *plan.RowChange
 	Trigger    *plan.RowTrigger
 	Query      *plan.Formula
+	Role       uint32 // the trigger runs as this role; 0 for the role of that moment
 }
 
 // Fulfil does that for some events in order.

@@ -33,6 +33,9 @@ type Host interface {
 	CallTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger) (row []types.Value, err error)
 	// EnterAction begins the action of a foreign key on a table. In PostgreSQL that is a trigger which runs as the table's owner.
 	EnterAction(owner uint32) (leave func())
+	// Role returns the current role, and ActAs makes it another one for a while.
+	Role() uint32
+	ActAs(role uint32) (restore func())
 }
 
 // run is one execution of a statement, with the actions of its foreign keys. It implements exec.Writer.

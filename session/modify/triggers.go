@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/types"
@@ -188,7 +189,14 @@ func (r *run) fire(e event, triggers []plan.RowTrigger, timing catalog.TriggerTy
 
 // postpone has a trigger fire when its constraint is not deferred any more.
 func (r *run) postpone(k *catalog.Constraint, t *plan.RowTrigger, e event) error {
-	return r.leave(txn.Duty{Constraint: k, Trigger: t}, e, func(ctx context.Context, events []event) (err error) {
+	d := txn.Duty{Constraint: k, Trigger: t}
+	if r.plan.Catalog.Level.Has(level.TriggerRoles) {
+		d.Role = r.host.Role()
+	}
+	return r.leave(d, e, func(ctx context.Context, events []event) (err error) {
+		if d.Role != 0 && d.Role != r.host.Role() {
+			defer r.host.ActAs(d.Role)()
+		}
 		for i := 0; err == nil && i < len(events); i++ {
 			_, err = r.host.CallTrigger(ctx, t.Function, r.data(t, events[i]))
 		}
