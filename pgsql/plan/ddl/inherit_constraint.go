@@ -75,7 +75,9 @@ func (d *Planner) passConstraint(r *catalog.Relation, k *catalog.Constraint, onl
 		d.passForeignKey(r, k, only)
 	case k.OwnsIndex():
 		for i := 0; r.DeclaredKind(k) == catalog.PrimaryKey && i < len(k.Columns); i++ {
-			d.repeatForChildren(r, &ast.AlterTableCmd{Kind: ast.ATSetNotNull, Name: r.ColumnByNum(k.Columns[i]).Name}, only)
+			name := r.ColumnByNum(k.Columns[i]).Name
+			d.checkChildrenForKey(r, name, only)
+			d.repeatForChildren(r, &ast.AlterTableCmd{Kind: ast.ATSetNotNull, Name: name}, only)
 		}
 		d.passIndex(r, r.IndexByOID(k.Index), only)
 	}

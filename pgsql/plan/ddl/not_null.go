@@ -88,21 +88,39 @@ func (d *Planner) inheritsNotNull(r *catalog.Relation, c *catalog.Column) bool {
 
 // keyNotNull is the NOT NULL that a primary key implies.
 func (d *Planner) keyNotNull(r *catalog.Relation, c *catalog.Column) {
-	k, isNew := r.NotNullOf(c), d.names.Catalog.RelationByOID(r.OID) == nil
+	if d.names.Catalog.RelationByOID(r.OID) == nil { // the table is new
+		d.declareNotNull(r, c, &ast.Constraint{At: ast.NoPos})
+	} else if k := r.NotNullOf(c); k != nil {
+		d.checkFitForKey(r, c, k)
+	}
+	c.NotNull = true
+}
+
+// checkFitForKey refuses a primary key on a column whose NOT NULL does not hold for all rows, or not for the children.
+func (d *Planner) checkFitForKey(r *catalog.Relation, c *catalog.Column, k *catalog.Constraint) {
 	refuse := func(mark, remedy string) {
 		d.fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "cannot create primary key on column \"%s\"", c.Name).
 			WithDetail("The constraint \"%s\" on column \"%s\" of table \"%s\", marked %s, is incompatible with a primary key.", k.Name, c.Name, r.Name, mark).
 			WithHint("You might need to %s.", remedy))
 	}
 	switch {
-	case isNew:
-		d.declareNotNull(r, c, &ast.Constraint{At: ast.NoPos})
-	case k != nil && k.NoInherit:
+	case k.NoInherit:
 		refuse("NO INHERIT", "make the existing constraint inheritable using ALTER TABLE ... ALTER CONSTRAINT ... INHERIT")
-	case k != nil && !k.Validated:
+	case !k.Validated:
 		refuse("NOT VALID", "validate it using ALTER TABLE ... VALIDATE CONSTRAINT")
 	}
-	c.NotNull = true
+}
+
+// checkChildrenForKey refuses a new primary key if a descendant of its table has a NOT NULL on the column that cannot stand for the table's.
+func (d *Planner) checkChildrenForKey(r *catalog.Relation, column string, only bool) {
+	for _, table := range d.Edit.Family(r)[1:] {
+		c := table.Column(column)
+		if k := table.NotNullOf(c); k != nil && only {
+			d.checkFitForKey(table, c, k)
+		} else if k != nil && k.NoInherit {
+			d.mergeNotNull(table, k, &ast.Constraint{}, true)
+		}
+	}
 }
 
 // asInherited is a column of a table as a new child gets it. Such a child has no rows that a constraint could be NOT VALID for.
@@ -166,7 +184,7 @@ func (d *Planner) setFamilyNotNull(r *catalog.Relation, c *catalog.Column, only 
 	case k == nil:
 		d.addNotNull(r, c, &ast.Constraint{NoInherit: only && r.Key == nil && d.Edit.Children(r.OID) != nil}, only, false)
 	case k.NoInherit && !only:
-		d.failf(-1, pgerr.FeatureNotSupported, "cannot change NO INHERIT status of NOT NULL constraint \"%s\" on relation \"%s\"", k.Name, r.Name)
+		d.fail(-1, errStaysNoInherit(r, k))
 	default:
 		k.NotLocal = k.NotLocal && !k.Validated
 		d.validateNotNull(r, c, only)
@@ -224,6 +242,10 @@ func (d *Planner) mergeNotNull(r *catalog.Relation, k *catalog.Constraint, def *
 	default:
 		k.Name, k.NotLocal = cmp.Or(k.Name, def.Name), false
 	}
+}
+
+func errStaysNoInherit(r *catalog.Relation, k *catalog.Constraint) *pgerr.Error {
+	return pgerr.New(pgerr.FeatureNotSupported, "cannot change NO INHERIT status of NOT NULL constraint \"%s\" on relation \"%s\"", k.Name, r.Name)
 }
 
 func errNotValid(r *catalog.Relation, k *catalog.Constraint) *pgerr.Error {
@@ -287,6 +309,8 @@ func (d *Planner) alterNotNullInherit(r *catalog.Relation, k *catalog.Constraint
 	for _, child := range d.children(r) {
 		if c := child.Column(r.ColumnByNum(k.Columns[0]).Name); noInherit {
 			child.NotNullOf(c).NotLocal = false
+		} else if own := child.NotNullOf(c); own != nil && own.NoInherit {
+			d.fail(-1, errStaysNoInherit(child, own))
 		} else {
 			d.addNotNull(child, c, &ast.Constraint{NotValid: !k.Validated}, false, true)
 		}
