@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"hash/crc32"
 	"regexp"
+	"strings"
 
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire"
@@ -60,6 +62,8 @@ func (s *Session) errNoSnapshot(name string) error {
 	case place != nil && place[1] != node:
 		return pgerr.New(pgerr.FeatureNotSupported, "cannot import a snapshot from a different node").
 			WithHint("Connect to the node of the transaction that exported it. Give pg_dump --jobs the address of one node.")
+	case s.client.Settings().Level.Has(level.Refusals) && strings.Trim(name, "0123456789ABCDEF-") == "":
+		return pgerr.New(pgerr.UndefinedObject, "snapshot \"%s\" does not exist", name)
 	}
 	return pgerr.New(pgerr.InvalidParameterValue, "invalid snapshot identifier: \"%s\"", name)
 }

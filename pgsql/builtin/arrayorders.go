@@ -101,8 +101,12 @@ func arraySort(e *Env, a []types.Value) (_ types.Value, err error) {
 		return order.Compare(elem, x, y)
 	}
 	return e.rearrange(a[2], func(items [][]types.Value) ([][]types.Value, error) {
-		if len(items) > 1 && types.Unordered(elem) {
-			return nil, pgerr.New(pgerr.UndefinedFunction, "could not identify a comparison function for type %s", e.typeName(elem, -1))
+		if len(items) > 1 && (types.Unordered(elem) || elem == types.XidOID || elem == types.CidOID) {
+			code := pgerr.UndefinedFunction
+			if len(items[0]) == 1 {
+				code = pgerr.FeatureNotSupported
+			}
+			return nil, pgerr.New(code, "could not identify a comparison function for type %s", e.typeName(elem, -1))
 		}
 		if err := e.meter.Charge(valueOverhead * len(a[2].Bytes) * bits.Len(uint(len(items)))); err != nil {
 			return nil, err

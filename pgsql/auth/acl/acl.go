@@ -93,15 +93,20 @@ func (i Item) Text(name func(role uint32) string) string {
 	return string(b) + "/" + name(i.Grantor)
 }
 
-var itemText = regexp.MustCompile(`^\s*((?:"[^"]*")+|[^="]*)=((?:[` + letters + `]\*?)*)/(.+)$`)
+var itemText = regexp.MustCompile(`^\s*((?:"[^"]*")+|[^="]*)=((?:[` + letters + `]\*?)*)/(.*)$`)
+
+// otherLetter matches an item with a letter that stands for no right.
+var otherLetter = regexp.MustCompile(`^[^="]*=[` + letters + `*]*[^` + letters + `[:^alpha:]]`)
 
 // Parse is the inverse of Text and of Stored; role is asked for what is no number.
 func Parse(text string, role func(name string) (uint32, error)) (i Item, err error) {
 	m := itemText.FindStringSubmatch(text)
-	if m == nil {
+	if m == nil && otherLetter.MatchString(text) {
+		return i, pgerr.New(pgerr.InvalidTextRepresentation, "invalid mode character: must be one of \"%s\"", letters)
+	} else if m == nil {
 		return i, pgerr.New(pgerr.InvalidTextRepresentation, "invalid input syntax for type aclitem: \"%s\"", text)
 	}
-	if m[3] == `""` {
+	if m[3] == `""` || m[3] == "" {
 		return i, pgerr.New(pgerr.InvalidTextRepresentation, "a name must follow the \"/\" sign")
 	}
 	number := func(name string) uint32 {
