@@ -34,7 +34,7 @@ type Function struct {
 	SQL string
 	// Columns are the visible columns of a set-returning function's table.
 	Columns []string
-	// OneRow tells that the table only stands for the row which the function returns (SpreadRow).
+	// OneRow tells that the table only stands for the row which the function returns.
 	OneRow bool
 	// Defined is the column definition list of a call of a function that returns record, as a
 	// stored row of NULLs.

@@ -16,17 +16,20 @@ func registerInputTests(r *registry) {
 		refusal, err := e.tryInput(a[0], a[1])
 		return types.BoolValue(refusal == nil), err
 	})
-	r.set("pg_input_error_info", "$1,$2", []string{"message", "detail", "hint", "sql_error_code"}, func(e *Env, a []types.Value) (Rows, error) {
+	columns := []string{"message", "detail", "hint", "sql_error_code"}
+	r.set("pg_input_error_info", "$1,$2", columns, func(e *Env, a []types.Value) (Rows, error) {
 		refusal, err := e.tryInput(a[0], a[1])
-		row := make([]types.Value, 4)
-		if refusal != nil {
-			for i, text := range []string{refusal.Message, refusal.Detail, refusal.Hint, refusal.Code} {
-				if text != "" {
-					row[i] = types.TextValue(text)
-				}
-			}
+		return refusalRow(refusal), err
+	})
+	r.supportSet(DomainErrorInfo, 4, columns, func(e *Env, a []types.Value) (Rows, error) {
+		if a[0].IsNull() {
+			return refusalRow(nil), nil
 		}
-		return &singleRow{row}, err
+		refusal, err := e.tryInput(a[0], a[1])
+		if refusal == nil && !a[2].IsNull() {
+			refusal = pgerr.New(string(a[2].Bytes), "%s", a[3].Bytes)
+		}
+		return refusalRow(refusal), err
 	})
 	r.typed("jsonb_populate_record_valid", "$1,$2,@1", func(e *Env, a []types.Value) (_ types.Value, err error) {
 		if !a[1].IsNull() {
@@ -46,6 +49,23 @@ func registerInputTests(r *registry) {
 	})
 	r.native("(WITH RECURSIVE b_(oid) AS (SELECT $1 UNION ALL SELECT t_.typbasetype FROM b_, pg_type AS t_ WHERE t_.oid = b_.oid AND t_.typbasetype <> 0) "+
 		"SELECT t_.oid FROM b_, pg_type AS t_ WHERE t_.oid = b_.oid AND t_.typbasetype = 0)", "pg_basetype")
+}
+
+// DomainErrorInfo is pg_input_error_info for a domain. Its arguments are the text, the name of the base type, and the SQLSTATE and the
+// message of the first test of the domain that the value fails, or NULLs.
+const DomainErrorInfo = "domain_error_info"
+
+// refusalRow is the result of pg_input_error_info. Without a refusal all its columns are NULL.
+func refusalRow(refusal *pgerr.Error) Rows {
+	row := make([]types.Value, 4)
+	if refusal != nil {
+		for i, text := range []string{refusal.Message, refusal.Detail, refusal.Hint, refusal.Code} {
+			if text != "" {
+				row[i] = types.TextValue(text)
+			}
+		}
+	}
+	return &singleRow{row}
 }
 
 type singleRow struct{ row []types.Value }
@@ -105,7 +125,7 @@ func (e *Env) tryInput(text, typeName types.Value) (refusal *pgerr.Error, err er
 		return nil, types.UndefinedName(types.RegtypeOID, givenName(typeName))
 	case types.IsDomain(oid) || types.IsDomainArray(oid):
 		return nil, pgerr.Unsupported("testing input for the domain %s is not supported here", e.typeName(oid, -1)).
-			WithHint("Only pg_input_is_valid tests a domain, in a query that has the name of the domain as a constant.")
+			WithHint("Write the name of the domain as a constant, in a query.")
 	case oid == types.RegtypeOID: // as in PostgreSQL, a name that cannot be parsed is an error
 		if _, _, err := e.namedType(text); err != nil && pgerr.Code(err) != pgerr.InvalidSchemaName && len(bytes.Trim(text.Bytes, "-0123456789")) > 0 {
 			return nil, err

@@ -14,7 +14,6 @@ var walFileName = regexp.MustCompile(`^([[:xdigit:]]{8})([[:xdigit:]]{8})([[:xdi
 // registerLaterAdministration implements two functions of PostgreSQL 16 to 18 that only compute something about PostgreSQL's own terms.
 func registerLaterAdministration(r *registry) {
 	r.set("pg_split_walfile_name", "$1", []string{"segment_number", "timeline_id"}, func(e *Env, a []types.Value) (Rows, error) {
-		const segmentsPerHigh = 256 // with a wal_segment_size of 16 MB
 		parts := walFileName.FindSubmatch(a[0].Bytes)
 		if parts == nil {
 			return nil, pgerr.New(pgerr.InvalidParameterValue, "invalid WAL file name \"%s\"", a[0].Bytes)

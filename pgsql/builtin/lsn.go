@@ -2,10 +2,12 @@ package builtin
 
 import (
 	"cmp"
+	"fmt"
 	"strconv"
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 )
 
 // registerLSN implements the arithmetic of pg_lsn.
@@ -26,9 +28,26 @@ func registerLSN(r *registry) {
 	r.scalar("pg_lsn_mii", func(_ *Env, a []types.Value) (types.Value, error) {
 		return moveLSN(a[0], types.NumericOf(a[1]).Neg(), "subtract NaN from")
 	})
+	r.scalar("pg_walfile_name", func(_ *Env, a []types.Value) (types.Value, error) { return walFileOf(a[0]), nil })
+	r.set("pg_walfile_name_offset", "$1", []string{"file_name", "file_offset"}, func(_ *Env, a []types.Value) (Rows, error) {
+		return &singleRow{[]types.Value{walFileOf(a[0]), types.IntValue(int64(types.LSNOf(a[0]) % walSegmentBytes))}}, nil
+	})
+	r.since(raftlog.MoreFunctions, "pg_walfile_name", "pg_walfile_name_offset")
 	r.scalar("numeric_pg_lsn", func(_ *Env, a []types.Value) (types.Value, error) {
 		return moveLSN(types.LSNValue(0), types.NumericOf(a[0]), "convert NaN to")
 	})
+}
+
+// PostgreSQL names the files of its log by segments of wal_segment_size. The low part of a segment's number counts up to segmentsPerHigh.
+const (
+	walSegmentBytes = 16 << 20
+	segmentsPerHigh = 1 << 32 / walSegmentBytes
+)
+
+// walFileOf returns the name that PostgreSQL gives the file with a position, on the first timeline.
+func walFileOf(lsn types.Value) types.Value {
+	segment := types.LSNOf(lsn) / walSegmentBytes
+	return types.TextValue(fmt.Sprintf("%08X%08X%08X", 1, segment/segmentsPerHigh, segment%segmentsPerHigh))
 }
 
 func lsnNumber(v types.Value) types.Numeric {

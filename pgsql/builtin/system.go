@@ -396,7 +396,7 @@ func functionResult(_ *Env, f *Function) (string, bool) {
 	if columns := tableColumns(f); columns != "" {
 		return "TABLE(" + columns + ")", true
 	}
-	if f.ReturnsSet {
+	if f.ReturnsSet && !f.OneRow {
 		return "SETOF " + s, true
 	}
 	return s, true

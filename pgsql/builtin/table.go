@@ -165,9 +165,12 @@ func buildTable() *Table {
 		f := &t.functions[i]
 		if impl := r.byKey[keyOf(f)]; impl != nil {
 			t.implement(f, keyOf(f), impl)
+			if impl.set != nil && !f.ReturnsSet { // a function with OUT arguments gives its one row as a table
+				f.ReturnsSet, f.OneRow = true, true
+			}
 		}
 		if f.Later {
-			f.ReturnsSet = f.Columns != nil // a function with OUT arguments gives its one row as a table
+			f.ReturnsSet = f.Columns != nil
 			t.laterByName[f.Name] = append(t.laterByName[f.Name], f)
 		} else if f.Extension == "" {
 			t.functionByName[f.Name] = append(t.functionByName[f.Name], f)

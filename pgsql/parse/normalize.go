@@ -217,7 +217,7 @@ func (n *normalizer) follow(k kind) {
 		return
 	case tIdent:
 		switch n.tok.str {
-		case ast.JSONExists, ast.JSONQuery, ast.JSONValue, ast.JSONTable, "pg_input_is_valid":
+		case ast.JSONExists, ast.JSONQuery, ast.JSONValue, ast.JSONTable, "pg_input_is_valid", "pg_input_error_info":
 			n.second = n.second || n.next.kind == '('
 		}
 	}

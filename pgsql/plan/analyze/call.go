@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
@@ -58,6 +59,7 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 		return a.validForDomain(call)
 	}
 	if c.Fn.ReturnsSet {
+		a.errorInfoForDomain(x)
 		a.called(c.Fn)
 		return a.populated(x, nullIfStrict(x, a.setCall(s, e, x)))
 	}
@@ -76,7 +78,7 @@ func nullIfStrict(call, result tree.Expr) tree.Expr {
 // argsOrSpecial is callArgs, but analyzes the whole call where that is one of SQL/JSON or merge_action(). Their names are no key words: a
 // function that takes the arguments goes first.
 func (a *Analyzer) argsOrSpecial(s *Scope, e *ast.FuncCall) (args []tree.Expr, names []string, special tree.Expr) {
-	json := e.FitsJSON()
+	json, later := e.FitsJSON(), a.names.Catalog.Level.Has(level.Refusals)
 	if e.JSON != nil && !json {
 		a.failf(e.Pos(), pgerr.SyntaxError, "%s is not an aggregate function", strings.ToUpper(e.Name[0]))
 	} else if e.JSON != nil || json && len(e.Args) > callArgsMax {
@@ -86,8 +88,10 @@ func (a *Analyzer) argsOrSpecial(s *Scope, e *ast.FuncCall) (args []tree.Expr, n
 		return nil, nil, a.sqlJSON(s, e, args)
 	}
 	switch args, names = a.callArgs(s, e); {
-	case json && len(args) == len(e.Args) && (e.Name[0] != ast.JSONParse || args[0].Type() == types.ByteaOID) && !a.names.Takes(e, rowTypes(args)...):
-		special = a.sqlJSON(s, e, args) // json(x) of another type is a cast, which does the same
+	case json && len(args) == len(e.Args) && (e.Name[0] != ast.JSONParse || args[0].Type() == types.ByteaOID || later) && !a.names.Takes(e, rowTypes(args)...):
+		special = a.sqlJSON(s, e, args) // at level 15, json(x) of another type is a cast
+	case later && len(args) == 0 && len(e.Name) == 1 && slices.Contains([]string{ast.JSONParse, ast.JSONScalar, ast.JSONSerialize}, e.Name[0]) && !a.names.Takes(e):
+		a.failf(e.Pos()+len(e.Name[0])+1, pgerr.SyntaxError, "syntax error at or near \")\"")
 	case len(args) == 0 && len(e.Name) == 1 && e.Name[0] == "merge_action" && !e.Star && e.Over == nil && e.Filter == nil && !a.names.Takes(e):
 		special = a.mergeAction(s, e.Pos())
 	}
@@ -252,6 +256,11 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 	case "pg_collation_for":
 		if !a.prints && (tree.Collatable(args[0].Type()) || args[0].Type() == types.UnknownOID) {
 			return a.collationFor(args[0], pos)
+		}
+	case "array_length":
+		if _, stored := args[0].(*tree.Var); stored && types.ElemOf(args[0].Type()) == types.AclitemOID {
+			fn = new(*fn) // PostgreSQL's catalogs keep a list without privileges as one dimension of length 0, which psql asks for
+			fn.SQL = "coalesce(" + fn.SQL + ", CASE WHEN $1 IS NOT NULL AND $2 = 1 THEN 0 END)"
 		}
 	case "set_config":
 		a.names.Common.Configures = true

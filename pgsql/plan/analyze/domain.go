@@ -1,8 +1,10 @@
 package analyze
 
 import (
+	"slices"
 	"strings"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
@@ -89,25 +91,66 @@ func (a *Analyzer) belongsTo(value tree.Expr, domain types.OID) (all tree.Expr) 
 	return all
 }
 
-// validForDomain is pg_input_is_valid where a constant names a domain, whose tests only a statement can compute. Other calls stay as they are.
-func (a *Analyzer) validForDomain(call *tree.Call) tree.Expr {
+// testedDomain prepares a call that tests input, where a constant names a domain, whose tests only a statement can compute. The call
+// then names the base type. valid is the condition that the text is a value of that type, and value is that value, or else NULL.
+// The domain is 0 for other calls.
+func (a *Analyzer) testedDomain(call *tree.Call) (domain types.OID, valid, value tree.Expr) {
 	named, _ := call.Args[1].(*tree.Const)
 	if named == nil || named.Val.IsNull() || tree.IsVolatile(call.Args[0]) {
-		return call
+		return 0, nil, nil
 	}
 	name, err := parse.ParseTypeName(string(named.Val.Bytes))
 	a.names.Check(-1, err)
 	name.At = ast.NoPos
 	base, typmod, domain := a.names.ValueType(name)
 	if domain == 0 {
-		return call
+		return 0, nil, nil
 	}
 	call.Args[1] = textConst(a.names.FullTypeText(base, typmod))
-	text := &tree.Case{Base: tree.Typed(types.TextOID, -1, -1), Whens: []tree.When{{When: call, Then: call.Args[0]}}, Else: &tree.Const{Base: tree.Typed(types.TextOID, -1, -1)}}
-	if belongs := a.belongsTo(a.castExplicit(text, base, typmod, -1), domain); belongs != nil {
-		return &tree.Case{Base: call.Base, Whens: []tree.When{{When: call, Then: belongs}}, Else: call}
+	fn := builtin.FunctionByOID(inputIsValidOID)
+	valid = &tree.Call{Base: tree.TypedBool(-1), Fn: fn, Name: fn.Name, Args: slices.Clone(call.Args)}
+	return domain, valid, a.castExplicit(textCase(tree.When{When: valid, Then: call.Args[0]}), base, typmod, -1)
+}
+
+const inputIsValidOID = 6210
+
+// textCase is a CASE of texts, which is NULL where no condition holds.
+func textCase(whens ...tree.When) tree.Expr {
+	return &tree.Case{Base: tree.Typed(types.TextOID, -1, -1), Whens: whens, Else: &tree.Const{Base: tree.Typed(types.TextOID, -1, -1)}}
+}
+
+// validForDomain is pg_input_is_valid, also for a domain.
+func (a *Analyzer) validForDomain(call *tree.Call) tree.Expr {
+	if domain, valid, value := a.testedDomain(call); domain != 0 {
+		if belongs := a.belongsTo(value, domain); belongs != nil {
+			return &tree.Case{Base: call.Base, Whens: []tree.When{{When: valid, Then: belongs}}, Else: call}
+		}
 	}
 	return call
+}
+
+// errorInfoForDomain has a call of pg_input_error_info report the tests of a domain, too. Any other expression stays as it is.
+func (a *Analyzer) errorInfoForDomain(x tree.Expr) {
+	call, _ := x.(*tree.Call)
+	if call == nil || !call.Fn.Later || call.Fn.Name != "pg_input_error_info" || a.prints {
+		return
+	}
+	domain, valid, value := a.testedDomain(call)
+	if domain == 0 {
+		return
+	}
+	entry, tests := a.DomainTests(a.names.Catalog.Domain(domain), "m1")
+	if tests == nil {
+		return
+	}
+	var codes, messages []tree.When
+	for _, test := range tests {
+		fails := &tree.BoolTest{Base: tree.TypedBool(-1), X: tree.Given(test.Condition, entry, func(int) tree.Expr { return value }), Kind: ast.TestFalse}
+		codes, messages = append(codes, tree.When{When: fails, Then: textConst(test.Error.Code)}), append(messages, tree.When{When: fails, Then: textConst(test.Error.Message)})
+	}
+	call.Fn = new(*call.Fn)
+	call.Fn.SQL, call.Fn.Strict, call.Fn.Args = builtin.DomainErrorInfo+"($1,$2,$3,$4)", false, slices.Repeat([]types.OID{types.TextOID}, 4)
+	call.Args = append(call.Args, textCase(tree.When{When: valid, Then: textCase(codes...)}), textCase(tree.When{When: valid, Then: textCase(messages...)}))
 }
 
 // DomainScope is a scope in which only VALUE is visible.

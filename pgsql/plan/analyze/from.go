@@ -510,7 +510,9 @@ func (a *Analyzer) tableCall(s *Scope, e *ast.FuncCall, columns []ast.ColumnDef)
 			return x
 		}
 	}
-	return withForm(a.buildCallForm(c, e.Name[len(e.Name)-1], args, e.Variadic, e.Pos()), e, c, names)
+	x := withForm(a.buildCallForm(c, e.Name[len(e.Name)-1], args, e.Variadic, e.Pos()), e, c, names)
+	a.errorInfoForDomain(x)
+	return x
 }
 
 // setCall is a set-returning function outside of FROM. It becomes a call of the query's Sets.

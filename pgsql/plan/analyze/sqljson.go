@@ -36,7 +36,9 @@ func (a *Analyzer) sqlJSON(s *Scope, e *ast.FuncCall, args []tree.Expr) tree.Exp
 		a.failf(c.pos, pgerr.TooManyArguments, "cannot pass more than %d arguments to %s", jsonArgsMax, c.word())
 	}
 	for i := range args {
-		if i == 0 || c.name != ast.JSONValue && c.name != ast.JSONQuery && c.name != ast.JSONExists { // a path gets a type of its own
+		if key, is := args[i].(*tree.Const); is && c.Pairs && i%2 == 0 && key.OID == types.UnknownOID && !key.Val.IsNull() {
+			args[i] = withoutType(a.ResolveUnknown(key).(*tree.Const))
+		} else if i == 0 || c.name != ast.JSONValue && c.name != ast.JSONQuery && c.name != ast.JSONExists { // a path gets a type of its own
 			args[i] = a.ResolveUnknown(args[i])
 		}
 	}
@@ -66,6 +68,11 @@ func (a *Analyzer) sqlJSON(s *Scope, e *ast.FuncCall, args []tree.Expr) tree.Exp
 		return c.aggregate(e, args)
 	}
 	return c.construct(args)
+}
+
+// withoutType returns a constant text that is printed without its type.
+func withoutType(k *tree.Const) *tree.Template {
+	return &tree.Template{Base: k.Base, SQL: "($1)", Clause: true, Args: []tree.Expr{k}, Words: []string{"'" + strings.ReplaceAll(string(k.Val.Bytes), "'", "''") + "'"}}
 }
 
 // word is the name of the function as it is printed.
@@ -270,6 +277,9 @@ func (c jsonCall) aggregate(e *ast.FuncCall, args []tree.Expr) tree.Expr {
 // arrayOfQuery is JSON_ARRAY(query), which means (SELECT JSON_ARRAYAGG(q.a) FROM (query) q(a)).
 func (c jsonCall) arrayOfQuery() tree.Expr {
 	at := ast.At(c.pos)
+	if q := c.JSONClauses.Query; q.Op == ast.SetOpNone && q.Values == nil && len(q.Targets) == 0 {
+		c.failf(c.pos, pgerr.SyntaxError, "subquery must return only one column")
+	}
 	var column ast.Expr = &ast.ColumnRef{At: at, Names: []string{"q", "a"}}
 	if c.Format != nil {
 		column = &ast.JSONFormat{At: c.Format.At, X: column, Encoding: c.Format.Encoding}
@@ -314,6 +324,7 @@ func (a *Analyzer) jsonTest(s *Scope, e *ast.JSONTest) tree.Expr {
 	case oid == types.ByteaOID:
 		text = "sql_json_decode($1)"
 	case isString(oid):
+		a.converted("$1", oid, types.TextOID, -1, typeconv.Implicit, x.Position()) // for its error
 		x = a.coerceCommon(x, types.TextOID, "IS JSON")
 	case !isJSON(oid):
 		a.failf(-1, pgerr.DatatypeMismatch, "cannot use type %s in IS JSON predicate", a.names.TypeText(oid))

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
@@ -30,8 +29,8 @@ type jsonAsking struct {
 
 // queryFunction analyzes a call, given its item and its path.
 func (c jsonCall) queryFunction(e *ast.FuncCall, args []tree.Expr) tree.Expr {
-	item, path, variables := c.formatted(args[0], formatOf(e.Args[0]), types.JSONBOID), c.path(args[1]), passing(c.variables())
-	q := c.ask("", item, path, variables)
+	item, variables := c.formatted(args[0], formatOf(e.Args[0]), types.JSONBOID), c.variables()
+	q := c.ask("", item, c.path(args[1], variables), passing(variables))
 	if q.x.Words[0], q.x.Words[1] = c.word()+"(", ", "; c.name != ast.JSONExists {
 		q.x.Words[3] = c.returningWords(q.result) + q.x.Words[3]
 	}
@@ -39,8 +38,8 @@ func (c jsonCall) queryFunction(e *ast.FuncCall, args []tree.Expr) tree.Expr {
 	return q.value()
 }
 
-// path makes a path of an expression. A constant one is printed without its type.
-func (c jsonCall) path(x tree.Expr) tree.Expr {
+// path makes a path of an expression, which is given some variables. A constant one is printed without its type.
+func (c jsonCall) path(x tree.Expr, variables []tree.Target) tree.Expr {
 	path, ok := c.CoerceTo(x, types.JsonpathOID, -1, typeconv.Explicit, x.Position())
 	if !ok {
 		c.failf(x.Position(), pgerr.DatatypeMismatch, "JSON path expression must be of type jsonpath, not of type %s", c.names.TypeText(x.Type()))
@@ -49,12 +48,14 @@ func (c jsonCall) path(x tree.Expr) tree.Expr {
 	if !ok || k.Val.IsNull() {
 		return &tree.Template{Base: tree.Typed(types.JsonpathOID, -1, x.Position()), SQL: "($1)", Args: []tree.Expr{path}, Words: []string{"", ""}, Stable: true}
 	}
-	literal := &tree.Template{Base: k.Base, SQL: "($1)", Clause: true, Args: []tree.Expr{k}, Words: []string{"'" + strings.ReplaceAll(string(k.Val.Bytes), "'", "''") + "'"}}
+	literal := withoutType(k)
 	parsed, err := types.ParsePath(k.Val.Bytes, nil)
 	c.names.Check(k.Pos, err)
-	for item := range parsed.Items {
-		literal.Stable = literal.Stable || item.Op.MakesMoment()
+	given := map[string]types.OID{}
+	for _, v := range slices.Backward(variables) { // the first of a name counts
+		given[v.Name] = v.X.Type()
 	}
+	literal.Stable = parsed.Mutable(given)
 	return literal
 }
 
@@ -80,7 +81,8 @@ func passing(variables []tree.Target) *tree.Template {
 	for i, v := range variables {
 		x.Words[i] += [...]string{" PASSING ", ", "}[min(i, 1)]
 		x.Args, x.Words, names = append(x.Args, v.X), append(x.Words, " AS "+catalog.QuoteIdent(v.Name)), names+v.Name+"\x00"
-		x.Stable = x.Stable || !hasOneJSON(v.X.Type())
+		isMoment := typeconv.Category(v.X.Type()) == 'D' && v.X.Type() != types.TimestamptzOID // which no setting changes
+		x.Stable = x.Stable || !isMoment && !hasOneJSON(v.X.Type())
 	}
 	if variables != nil {
 		x.SQL = fmt.Sprintf("sql_json_passing(x'%x',@*)", names)

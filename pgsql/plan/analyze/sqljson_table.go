@@ -140,7 +140,7 @@ func (j *jsonTabling) column(written *ast.JSONColumn, item tree.Expr) (x tree.Ex
 		}
 	}
 	byName := &ast.Const{At: ast.NoPos, Kind: ast.ConstString, Text: "$." + string(types.AppendJSONString(nil, []byte(written.Name)))}
-	q := c.ask(written.Name, item, c.path(j.constant(cmp.Or(written.Path, byName))), tree.NewVar(j.items, 0, -1))
+	q := c.ask(written.Name, item, c.path(j.constant(cmp.Or(written.Path, byName)), nil), tree.NewVar(j.items, 0, -1))
 	x = q.value()
 	clauses = &tree.Template{Base: q.x.Base, Written: q.x.Written, Args: slices.Concat(q.x.Args[1:2], q.x.Args[3:]), Words: q.x.Words[2:]}
 	clauses.Words[0], q.x.Words = " "+tree.TypeWord+kind+" PATH ", []string{c.word() + "(", ", ", ")"} // as EXPLAIN shows it

@@ -98,7 +98,8 @@ func (p *deparser) unknown() { panic(unprintable{}) }
 func (p *deparser) selectQuery(q *tree.Query, c queryContext) {
 	defer func(indent int, bare bool) { p.indent, p.query.bare = indent, bare }(p.indent, p.query.bare)
 	defer p.nameTables(q)()
-	p.query.bare, p.query.BareColumns = p.query.BareColumns && len(q.From) == 1 && len(tree.Leaves(q.From...)) == 1, false
+	single := len(q.From) == 1 && len(tree.Leaves(q.From...)) == 1 || q.Values != nil
+	p.query.bare, p.query.BareColumns = p.query.BareColumns && single, false
 	p.with(q)
 	if q.Op != ast.SetOpNone {
 		p.setOperation(q, c, true)
