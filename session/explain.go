@@ -10,6 +10,7 @@ import (
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire"
 )
 
 // explain makes the rows of EXPLAIN.
@@ -35,11 +36,14 @@ func (s *Session) explain(ctx context.Context, p *portal) error {
 	if err != nil {
 		return err
 	}
-	if report.Plan, report.Run.Planning = e.Tree(inner.Plan.Text != ""), time.Since(began); report.Verbose {
+	if report.Plan, report.Run.Planning = e.Tree(inner.Plan.Text != ""), time.Since(began); report.Way {
 		report.More = e.Details(way)
 	}
 	if report.Analyze {
 		inner.Plan = inner.Plan.Explained(e.Statement)
+		if report.Serialize != "" {
+			inner.dropped = s.serializer(inner, report.Serialize == "binary", report.Run)
+		}
 		if err := s.measure(ctx, inner, report.Run); err != nil {
 			return err
 		}
@@ -90,6 +94,25 @@ func (s *Session) explanation(ctx context.Context, p *portal, options []ast.DefE
 		return nil, err
 	}
 	return st.Explain, nil
+}
+
+// serializer returns a function that encodes the row at which a portal is, as for a client, and adds the time and the bytes to a run.
+func (s *Session) serializer(p *portal, binary bool, run *explain.Run) func() {
+	const countBytes = 2 // a DataRow begins with the number of its values
+	format, env := pgwire.FormatText, s.client.ValueEnv(p.Plan.Catalog)
+	if binary {
+		format = pgwire.FormatBinary
+	}
+	var row []byte
+	return func() {
+		began := time.Now()
+		row = row[:0]
+		for i, encode := range p.Plan.Encode[format] {
+			row = pgwire.AppendValue(row, encode, p.Rows.Column(i), env)
+		}
+		run.Output += countBytes + int64(len(row))
+		run.Serializing += time.Since(began)
+	}
 }
 
 // measure runs a statement as a function would, and drops its rows.

@@ -278,6 +278,9 @@ func (h *functionHost) collect(ctx context.Context, p *portal, result *plpgsql.R
 			result.Count++
 		}
 		if rowsMax == plpgsql.NoRows || rowsMax == plpgsql.FirstRows && len(result.Rows) == 2 {
+			if p.dropped != nil {
+				p.dropped()
+			}
 			continue
 		} else if rowsMax == plpgsql.ManyRows && size > h.Room() {
 			return h.collectRest(p, result)

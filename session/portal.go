@@ -24,6 +24,9 @@ type portal struct {
 	formats   []int16   // of the result
 	plain     bool      // it is of a simple query: the columns are sent with the rows
 
+	// dropped is called at each row that the portal's caller does not keep. It is nil but for EXPLAIN (SERIALIZE).
+	dropped func()
+
 	started  bool
 	level    int  // how many savepoints there were at Bind
 	resumed  bool // an earlier Execute has sent rows

@@ -2,6 +2,7 @@ package builtin
 
 import (
 	"bytes"
+	"strings"
 	"unicode/utf8"
 
 	"polyreme/pgsql/types"
@@ -40,6 +41,17 @@ func (s PatternSyntax) Prefix(pattern []byte) []byte {
 	}
 	return pattern
 }
+
+// OnlyPrefix tells whether no other text than its prefix matches a pattern. It may answer false for such a pattern, too.
+func (s PatternSyntax) OnlyPrefix(pattern []byte) bool {
+	prefix, whole := string(s.Prefix(pattern)), string(pattern)
+	if s == RegexpPattern {
+		return whole == "^"+prefix+"$" || whole == "^("+prefix+")$"
+	}
+	return s == LikePattern && whole == likeEscapes.Replace(prefix)
+}
+
+var likeEscapes = strings.NewReplacer(`\`, `\\`, `%`, `\%`, `_`, `\_`)
 
 func likePrefix(pattern []byte) (prefix []byte) {
 	for i := 0; i < len(pattern); i++ {

@@ -45,6 +45,7 @@ type AggregateCall struct {
 	Collects bool
 
 	// A call with ORDER BY or DISTINCT computes Inputs for each row, and sorts these. Its Args read only their slots.
+	// Sorting is nil if the rows come in that order.
 	Inputs   []Assignment
 	Sorting  *rowstore.Sorting
 	Distinct []GroupKey
@@ -57,11 +58,12 @@ type accumulator struct {
 	stage   Stage
 	args    []types.Value
 	sorters []*rowstore.Sorter // for each call; nil unless it sorts
+	last    []savedKeys        // for each call with DISTINCT whose rows come sorted: the keys of the last row in the group
 }
 
 func (r *Run) newAccumulator(n *Aggregate) accumulator {
 	calls := n.Calls
-	a := accumulator{r: r, calls: calls, stage: n.Stage, sorters: make([]*rowstore.Sorter, len(calls))}
+	a := accumulator{r: r, calls: calls, stage: n.Stage, sorters: make([]*rowstore.Sorter, len(calls)), last: make([]savedKeys, len(calls))}
 	for i := range calls {
 		if calls[i].Sorting != nil {
 			a.sorters[i] = r.newSorter(calls[i].Sorting)
@@ -76,6 +78,7 @@ func (a *accumulator) begin(states []builtin.Aggregate) []builtin.Aggregate {
 		if states = append(states, a.calls[i].newState(false)); a.sorters[i] != nil {
 			a.sorters[i].Close()
 		}
+		a.last[i].record = a.last[i].record[:0]
 	}
 	return states
 }
@@ -92,6 +95,7 @@ func (a *accumulator) add(states []builtin.Aggregate) (grown int64) {
 		case call.Sorting != nil:
 			a.r.assign(call.Inputs)
 			a.sorters[i].Add(a.r.Slots)
+		case call.Inputs != nil && !a.takesSorted(i):
 		default:
 			if a.step(call, states[i]); call.Collects {
 				grown += types.Footprint(a.args) / 2
@@ -99,6 +103,16 @@ func (a *accumulator) add(states []builtin.Aggregate) (grown int64) {
 		}
 	}
 	return grown
+}
+
+// takesSorted computes the inputs of a call whose rows come sorted, and tells whether DISTINCT lets them pass.
+func (a *accumulator) takesSorted(i int) bool {
+	call, last := &a.calls[i], &a.last[i]
+	if a.r.assign(call.Inputs); len(last.record) > 0 && last.same(a.r, call.Distinct) {
+		return false
+	}
+	last.save(a.r, call.Distinct)
+	return true
 }
 
 func (a *accumulator) step(call *AggregateCall, state builtin.Aggregate) {

@@ -3,6 +3,8 @@ package exec
 import (
 	"sync/atomic"
 	"time"
+
+	"polyreme/pgsql/exec/rowstore"
 )
 
 // Counters are what EXPLAIN ANALYZE shows of an operator. A plan that has any serves one run only.
@@ -14,8 +16,11 @@ type Counters struct {
 	Hits, Reads            int64         // pages that were in the cache, and others, with its inputs
 	Spilled                bool          // it has needed temporary files
 	Bounded                bool          // a Sort has kept only the first rows
-	Bytes                  int64         // the most that a Sort has held, in memory or in files
+	Bytes                  int64         // the most that a Sort, a Materialize or a WindowAgg has held, in memory or in files
+	Searches               int64         // how often it has gone down an index
 	Workers                int           // that a Gather has got
+	// A ModifyTable counts the rows that it has been given, and those of them that it has written.
+	Given, Inserted, Updated, Deleted int64
 }
 
 // counters returns those in which a run counts for an operator, which may have none. A worker has its own, until it is dismissed.
@@ -32,7 +37,28 @@ func (r *Run) counters(shared *Counters) *Counters {
 func (c *Counters) add(other *Counters) {
 	c.Loops, c.Rows, c.Startup, c.Total = c.Loops+other.Loops, c.Rows+other.Rows, c.Startup+other.Startup, c.Total+other.Total
 	c.Hits, c.Reads, c.Spilled = c.Hits+other.Hits, c.Reads+other.Reads, c.Spilled || other.Spilled
-	c.Bounded, c.Bytes = c.Bounded || other.Bounded, max(c.Bytes, other.Bytes)
+	c.Bounded, c.Bytes, c.Searches = c.Bounded || other.Bounded, max(c.Bytes, other.Bytes), c.Searches+other.Searches
+}
+
+// wrote counts a row that an action has written. The counters may be nil.
+func (c *Counters) wrote(a *Action) {
+	switch {
+	case c == nil:
+	case a.Inserts:
+		c.Inserted++
+	case a.Deletes:
+		c.Deleted++
+	default:
+		c.Updated++
+	}
+}
+
+// holds notes the size of a list. The counters may be nil.
+func (c *Counters) holds(list *rowstore.List) {
+	if c != nil {
+		size, spilled := list.Bytes()
+		c.Bytes, c.Spilled = max(c.Bytes, size), c.Spilled || spilled
+	}
 }
 
 // begin starts a loop of an operator that does all its work at once. The counters may be nil.

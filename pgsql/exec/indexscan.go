@@ -12,6 +12,9 @@ import (
 type IndexScan struct {
 	Scan
 	Range KeyRange
+	// Check, unless it is nil, is tested first, on the columns Checked of each entry of the range.
+	Check   expr.Test
+	Checked []storage.Column
 	// EarlyInIndex and LateInIndex tell which parts of the columns are read from the index. The second implies the first.
 	EarlyInIndex, LateInIndex bool
 }
@@ -20,6 +23,7 @@ type indexScan struct {
 	*IndexScan
 	rowReader
 	entries rangeCursor
+	checker rowReader
 	table   storage.Cursor // nil where the index has all columns
 	rowid   [1]types.Value
 }
@@ -32,6 +36,7 @@ func (it *indexScan) rewind() { it.entries.rewind() }
 
 func (it *indexScan) openCursors() {
 	index := it.r.openCursor(it.Range.Index, storage.ByKey)
+	it.checker = rowReader{r: it.r, early: selectFrom(index, it.Checked), filter: it.Check}
 	if it.entries.cursor = index; it.LateInIndex {
 		it.rowReader = it.readerOf(it.r, index)
 		return
@@ -50,6 +55,9 @@ func (it *indexScan) next() bool {
 		it.openCursors()
 	}
 	for it.entries.next() {
+		if it.Check != nil && !it.checker.readEarly() {
+			continue
+		}
 		if !it.EarlyInIndex {
 			it.fetch()
 		}

@@ -23,6 +23,8 @@ type KeyRange struct {
 	MoveNulls bool
 	// Unique tells that each combination of Equal has at most one entry.
 	Unique bool
+	// Counters is nil unless the searches are counted.
+	Counters *Counters
 }
 
 // KeyValues are the values that one key may have.
@@ -159,7 +161,9 @@ func (c *rangeCursor) next() bool {
 		var found bool
 		current := &c.intervals[c.at]
 		if !c.within {
-			c.r.Charge(10 * rowWork)
+			if c.r.Charge(10 * rowWork); c.Counters != nil {
+				c.r.counters(c.Counters).Searches++
+			}
 			found = moved(c.cursor.Seek(c.keyAt(current.from), current.from.exclusive, c.Backward))
 			c.keyAt(current.to)
 		} else if !c.Unique {

@@ -21,6 +21,8 @@ type LockRows struct {
 	Recheck Node
 	// Unmatched, unless it is nil, has a further row then: a target row of MERGE that has lost its match is NOT MATCHED BY SOURCE.
 	Unmatched Node
+	// Joined are the counters of the input, or nil. As in PostgreSQL, such a further row counts as one of MERGE's join.
+	Joined *Counters
 
 	Bound expr.Slot // in which a Limit tells how many rows it wants, or Discard
 	// Outermost tells that its rows are those of the result, and Sparing that an operator above may stop at any row.
@@ -181,7 +183,9 @@ func (it *lockRows) next() bool {
 		c := &b.Candidates[0]
 		if first := c.unmatched; first != nil && c.Verdict == Locked {
 			rowstore.Cut(first, it.r.Slots, it.Slots)
-			c.unmatched = nil
+			if c.unmatched = nil; it.Joined != nil {
+				it.Joined.Rows++
+			}
 			return true
 		}
 		if b.Candidates = b.Candidates[1:]; c.Verdict == Locked {

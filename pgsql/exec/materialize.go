@@ -14,16 +14,19 @@ type Materialize struct {
 	// First is its number in Plan.First then.
 	Eager bool
 	First int
+	// Counters is nil unless the size of the rows is measured.
+	Counters *Counters
 }
 
 // sharedRows are the rows of an input as far as any of their readers has asked for them.
 type sharedRows struct {
-	r     *Run
-	input iterator // nil for rows that are added from outside
-	slots []expr.Slot
-	list  *rowstore.List
-	stash stash
-	state inputState
+	r        *Run
+	input    iterator // nil for rows that are added from outside
+	slots    []expr.Slot
+	list     *rowstore.List
+	stash    stash
+	state    inputState
+	counters *Counters // or nil
 }
 
 type inputState uint8
@@ -55,6 +58,7 @@ func (s *sharedRows) has(n int) bool {
 		}
 		s.stash.save(s.r, s.slots)
 		s.list.Add(s.r.recordOf(s.slots))
+		s.counters.holds(s.list)
 	}
 	return true
 }
@@ -91,7 +95,7 @@ type materialize struct {
 }
 
 func (n *Materialize) open(r *Run) iterator {
-	rows := &sharedRows{r: r, input: n.Input.open(r), slots: n.Slots, list: r.newList()}
+	rows := &sharedRows{r: r, input: n.Input.open(r), slots: n.Slots, list: r.newList(), counters: r.counters(n.Counters)}
 	if n.Eager && r.Found != nil {
 		rows.list.Space = r.Found
 	}

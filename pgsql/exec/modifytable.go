@@ -21,6 +21,7 @@ type ModifyTable struct {
 	// Before and After are the old and the new row for RETURNING, where it names them. All their slots are NULL where there is none.
 	Before, After RowSlots
 	Returns       bool
+	Counters      *Counters
 }
 
 // RowSlots are the slots of a Row.
@@ -100,7 +101,7 @@ func (t Turn) Assign(rival, excluded Row, new []types.Value) (err error) {
 // Return adds a row to those of the ModifyTable. Its values must not change any more. Only the rows of an INSERT may come
 // after the call of Write that they belong to. old is the version that the row has replaced, unless the action inserts.
 func (t Turn) Return(row, old Row) {
-	if t.it.Returns {
+	if t.it.Counters.wrote(t.Action); t.it.Returns {
 		t.it.written = append(t.it.written, writtenRow{t.Action, row, old})
 	}
 }
@@ -155,6 +156,9 @@ func (it *modifyTable) next() bool {
 
 func (it *modifyTable) turn() {
 	f, action := &it.r.Frame, &it.Actions[0]
+	if it.Counters != nil {
+		it.Counters.Given++
+	}
 	if it.r.Charge(rowWork * (1 + len(it.new))); it.Clause != nil {
 		number := it.Clause(f)
 		if number.IsNull() {

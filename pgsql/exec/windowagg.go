@@ -17,6 +17,8 @@ type WindowAgg struct {
 	Calls         []WindowCall
 	// While, unless it is nil, is a condition on the results that never holds again in a partition once it has failed.
 	While expr.Test
+	// Counters is nil unless the size of the partitions is measured.
+	Counters *Counters
 }
 
 // partition has the rows of one partition, as far as they were read. A record is the number of the row's group of peers, its
@@ -65,6 +67,7 @@ func (p *partition) add() {
 	p.record = rowstore.Append(p.record, r.Slots, p.Slots)
 	r.Charge(rowWork + len(p.record))
 	p.list.Add(p.record)
+	r.counters(p.Counters).holds(p.list)
 	p.stash.save(r, p.Slots)
 }
 

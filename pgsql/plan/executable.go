@@ -5,16 +5,18 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/level"
 	"polyreme/pgsql/plan/distribution"
 	queryplanner "polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
 )
 
 // planQuery has the executor run a query. The plan waits for Options.Facts, unless no facts could change it.
 func (a planner) planQuery(st *Statement, q *tree.Query) {
 	st.Executable, st.Locks = true, a.markLocks(q)
 	a.notePrunings(q)
-	st.NeedsConstants = tree.QueryContains(q, mayHaveCommonKeys)
+	st.NeedsConstants = tree.QueryContains(q, mayHaveCommonKeys) || a.names.Catalog.Level.Has(level.RangeComparisons) && tree.QueryContains(q, mayHaveConstantRange)
 	facts := a.names.Options.Facts
 	if facts != nil && facts.Searches {
 		st.Searches = a.searches(q)
@@ -37,7 +39,8 @@ func (a planner) planQuery(st *Statement, q *tree.Query) {
 
 func (a planner) plannerConfig(facts *distribution.Facts) queryplanner.Config {
 	return queryplanner.Config{
-		Common: &a.names.Common, Facts: facts,
+		Common: &a.names.Common, Facts: facts, Hashed: a.analyzer.InlinedHash,
+		Presorts: a.names.Catalog.Level.Has(level.PresortedAggregates), ComparesBounds: a.names.Catalog.Level.Has(level.RangeComparisons),
 		Calls: func(oid uint32) bool {
 			return slices.ContainsFunc(a.names.Found.Functions, func(f *catalog.Function) bool { return uint32(f.OID) == oid })
 		},
@@ -53,6 +56,16 @@ func mayHaveCommonKeys(x tree.Expr) bool {
 		return ok && op.Op.Name == "=" && !slices.ContainsFunc(op.Args, func(arg tree.Expr) bool { return !tree.ContainsVar(arg) }) &&
 			tree.Contains(op, func(z tree.Expr) bool { _, param := z.(*tree.Param); return param })
 	})
+}
+
+// mayHaveConstantRange tells whether x asks if a value is in a range that only parameters and constants make.
+func mayHaveConstantRange(x tree.Expr) bool {
+	op, ok := x.(*tree.Op)
+	if !ok || len(op.Args) != 2 {
+		return false
+	}
+	at := slices.Index([]string{"@>", "<@"}, op.Op.Name)
+	return at >= 0 && types.RangeElem(op.Args[at].Type()) == op.Args[1-at].Type() && !tree.ContainsVar(op.Args[at])
 }
 
 // hasOnePlan tells whether no facts can make a better plan of a query: it finds one row by a key, or reads no table that is ever analyzed.

@@ -40,12 +40,16 @@ func (a planner) explain(s *ast.ExplainStmt) *Statement {
 	if p.Options.Analyze && p.Options.Generic {
 		a.failf(-1, pgerr.InvalidParameterValue, "EXPLAIN options ANALYZE and GENERIC_PLAN cannot be used together")
 	}
+	if p.Options.Serialize != "" && !p.Options.Analyze {
+		a.failf(-1, pgerr.InvalidParameterValue, "EXPLAIN option SERIALIZE requires ANALYZE")
+	}
 	if !given("summary") {
 		p.Options.Summary = p.Options.Analyze
 	}
-	if a.names.Catalog.Level.Has(level.ExplainDetails) {
-		p.Options.Decimals = 2
+	if p.Options.Detailed = a.names.Catalog.Level.Has(level.ExplainDetails); p.Options.Detailed {
 		p.Options.Buffers = p.Options.Buffers || p.Options.Analyze && !given("buffers")
+	} else if !given("way") {
+		p.Options.Way = p.Options.Verbose
 	}
 	st := &Statement{
 		Kind: Explain, Tag: "EXPLAIN", Explain: p,
@@ -76,7 +80,7 @@ func (a planner) explaining(facts *distribution.Facts) *queryplanner.Explaining 
 	printer := &catalog.Printer{Catalog: a.names.Catalog, Path: a.names.Options.SearchPath}
 	return &queryplanner.Explaining{
 		Analyze: a.explained.Analyze, Timing: a.explained.Timing, Verbose: a.explained.Verbose, Facts: facts,
-		Windows: a.names.Catalog.Level.Has(level.ExplainDetails),
+		Detailed: a.explained.Detailed,
 		Show: func(x tree.Expr, qualifier func(*tree.Entry) string) string {
 			return printer.ExprText(deparse.InPlan(x, a.names.SQL, &deparse.Plan{Env: facts.Env, Qualifier: qualifier}), false)
 		},
@@ -106,6 +110,8 @@ func (a planner) explainOption(p *explain.Options, o *ast.DefElem) {
 		p.Analyze = on
 	case "verbose":
 		p.Verbose = on
+	case "way":
+		p.Way = on
 	case "timing":
 		p.Timing = on
 	case "summary":
@@ -116,7 +122,9 @@ func (a planner) explainOption(p *explain.Options, o *ast.DefElem) {
 		p.Buffers = on
 	case "generic_plan":
 		p.Generic = on
-	case "settings", "wal", "memory", "serialize":
+	case "serialize":
+		p.Serialize = a.serializeFormat(o, on)
+	case "settings", "wal", "memory":
 		if on {
 			a.names.Notice(pgerr.FeatureNotSupported, "EXPLAIN shows no %s", o.Name)
 		}
@@ -128,6 +136,19 @@ func (a planner) explainOption(p *explain.Options, o *ast.DefElem) {
 	default:
 		a.failf(o.Pos(), pgerr.SyntaxError, "unrecognized EXPLAIN option \"%s\"", o.Name)
 	}
+}
+
+// serializeFormat returns the format that the option SERIALIZE names, or "" for none.
+func (a planner) serializeFormat(o *ast.DefElem, on bool) string {
+	given, _ := o.Arg.(ast.DefString)
+	switch format := strings.ToLower(string(given)); {
+	case !on || format == "none":
+		return ""
+	case format == "" || format == "text" || format == "binary":
+		return cmp.Or(format, "text")
+	}
+	a.failf(o.Pos(), pgerr.InvalidParameterValue, "unrecognized value for EXPLAIN option \"serialize\": \"%s\"", given)
+	return ""
 }
 
 var explainTypes = map[string]types.OID{"text": types.TextOID, "yaml": types.TextOID, "json": types.JSONOID, "xml": types.XMLOID}
@@ -162,7 +183,7 @@ func (p *ExplainPlan) Tree(details bool) *explain.Node {
 	return shown
 }
 
-// Details are what VERBOSE adds: what the statement does, and which way it takes.
+// Details are what the option WAY adds: what the statement does, and which way it takes.
 func (p *ExplainPlan) Details(way string) explain.Fields {
 	return explain.Fields{{Name: "Effects", Value: cmp.Or(p.Statement.Effects.String(), "none")}, {Name: "Way", Value: way}}
 }

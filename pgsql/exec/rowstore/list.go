@@ -21,6 +21,14 @@ const placeStride = 64
 // Len returns the number of records.
 func (l *List) Len() int { return l.count }
 
+// Bytes returns the size of the records, and whether some are in a temporary file.
+func (l *List) Bytes() (size int64, spilled bool) {
+	if l.spool == nil {
+		return l.bytes, false
+	}
+	return l.bytes + l.spool.Size(), true
+}
+
 // Add appends a copy of a record.
 func (l *List) Add(record []byte) {
 	if l.count++; l.spool == nil && l.bytes+int64(len(l.memory)*sliceBytes) < l.Space.SortBytes {

@@ -134,6 +134,9 @@ func (g *merging) join(q *tree.Query) {
 	} else {
 		join.On = tree.Both(join.On, q.Pulled)
 	}
+	if join.Kind == ast.JoinFull { // of two plans with the same cost, PostgreSQL's has the target outside
+		join.Left, join.Right = join.Right, join.Left
+	}
 	q.From = []tree.FromItem{join}
 }
 

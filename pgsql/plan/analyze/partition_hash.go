@@ -19,12 +19,25 @@ func (a *Analyzer) HashedKey(k *catalog.PartitionKey, key []tree.Expr) []tree.Ex
 	key = slices.Clone(key)
 	for i, function := range functions {
 		if function != 0 {
-			seed := &tree.Const{Base: tree.Typed(types.Int8OID, -1, -1), Val: types.IntValue(types.PartitionSeed)}
-			hash := a.callOf(function, []tree.Expr{key[i], seed}, -1)
+			hash := a.seededHash(function, key[i])
 			key[i] = &tree.Template{Base: tree.Typed(types.HashedOID, -1, -1), SQL: "$1", Args: []tree.Expr{hash}, Checks: true}
 		}
 	}
 	return key
+}
+
+func (a *Analyzer) seededHash(function uint32, x tree.Expr) tree.Expr {
+	seed := &tree.Const{Base: tree.Typed(types.Int8OID, -1, -1), Val: types.IntValue(types.PartitionSeed)}
+	return a.callOf(function, []tree.Expr{x, seed}, -1)
+}
+
+// InlinedHash is the planner's Config.Hashed. The statement does not make the call, so it has none of its effects.
+func (a *Analyzer) InlinedHash(k *catalog.PartitionKey, column int, value tree.Expr) tree.Expr {
+	defer a.names.Tentatively()()
+	if call, is := a.seededHash(a.names.Catalog.HashFunctions(k)[column], value).(*tree.Call); is && (call.Body != nil || !call.Fn.Called()) {
+		return call
+	}
+	return nil
 }
 
 // hashPartitionArgs is for a call of satisfies_hash_partition whose table is a constant. The function knows no catalog, since

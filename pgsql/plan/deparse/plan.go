@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/explain"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
@@ -37,7 +38,11 @@ func (p *deparser) planned(x tree.Expr) bool {
 		p.aggregate(x)
 	case *tree.WindowCall:
 		p.windowCall(x)
-		p.s("(?)")
+		if x.Win.Name != "" {
+			p.s(catalog.QuoteIdent(x.Win.Name))
+		} else {
+			p.s("(?)")
+		}
 	case *tree.Var:
 		p.plannedColumn(x.Entry, cmp.Or(x.Entry.Columns[x.Col].Name, "?column?"))
 	case *tree.FieldSelect:
@@ -57,6 +62,8 @@ func (p *deparser) planned(x tree.Expr) bool {
 		}
 		p.expr(x.X, true)
 		p.s(" COLLATE ", catalog.CollationMark(x.Collation))
+	case *tree.JSONTableCall:
+		p.jsonTable(&x.Table)
 	case *tree.Row:
 		return p.wholeRow(x)
 	default:
@@ -67,7 +74,7 @@ func (p *deparser) planned(x tree.Expr) bool {
 
 func (p *deparser) plannedColumn(r *tree.Entry, name string) {
 	if table := p.plan.Qualifier(r); table != "" {
-		p.s(catalog.QuoteIdent(table), ".")
+		p.s(explain.QuoteAlias(table), ".")
 	}
 	p.s(catalog.QuoteIdent(name))
 }

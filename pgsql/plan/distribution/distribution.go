@@ -34,7 +34,7 @@ type Parallel struct {
 }
 
 // Ways is a set of ways to run a query.
-type Ways uint8
+type Ways uint16
 
 // The ways, in the order of WaySettings.
 const (
@@ -46,11 +46,16 @@ const (
 	HashAggregates
 	Sorts
 	MergeJoins
+	PresortedAggregates
+	SelfJoinRemovals
+	GroupReorderings
+	DistinctReorderings
 )
 
 // WaySettings are the names of the settings that turn the ways off.
 var WaySettings = [...]string{
 	"enable_seqscan", "enable_indexscan", "enable_bitmapscan", "enable_nestloop", "enable_hashjoin", "enable_hashagg", "enable_sort", "enable_mergejoin",
+	"enable_presorted_aggregate", "enable_self_join_elimination", "enable_group_by_reordering", "enable_distinct_reordering",
 }
 
 // Shuns tells whether a way is turned off.

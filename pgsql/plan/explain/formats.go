@@ -26,8 +26,10 @@ type Field struct {
 type Options struct {
 	Format                                            string
 	Analyze, Verbose, Costs, Buffers, Timing, Summary bool
-	Generic                                           bool // the plan is that for any values of the parameters, which nobody gives
-	Decimals                                          int  // of the actual rows
+	Generic                                           bool   // the plan is that for any values of the parameters, which nobody gives
+	Serialize                                         string // the format in which a run encodes the rows, "text" or "binary"; "" if it only counts them
+	Way                                               bool   // the report says what the statement does, and which way it takes
+	Detailed                                          bool   // the text is that of PostgreSQL 18
 }
 
 // Report is the answer to EXPLAIN.
@@ -52,7 +54,14 @@ func (r Report) Lines() []string {
 		return []string{`<explain xmlns="http://www.postgresql.org/2009/explain">` + xml(Fields{{"Query", r.fields()}}, "") + "</explain>"}
 	}
 	lines := append(r.text(r.Plan, ""), r.More.lines("", "")...)
-	return append(lines, r.summary().lines("", " ms")...)
+	planning, serialization, execution := r.summary()
+	lines = append(lines, planning.lines("", " ms")...)
+	if serialization != nil && r.Timing {
+		lines = append(lines, fmt.Sprintf("Serialization: time=%v ms  output=%vkB  format=%v", serialization.values()...))
+	} else if serialization != nil {
+		lines = append(lines, fmt.Sprintf("Serialization: output=%vkB  format=%v", serialization.values()...))
+	}
+	return append(lines, execution.lines("", " ms")...)
 }
 
 func (all Fields) lines(indent, unit string) (lines []string) {
@@ -63,6 +72,16 @@ func (all Fields) lines(indent, unit string) (lines []string) {
 		lines = append(lines, fmt.Sprintf("%s%s: %v%s", indent, f.Name, f.Value, unit))
 	}
 	return lines
+}
+
+// counts writes the fields that are not 0 by the last words of their names: " inserted=1 updated=2".
+func (all Fields) counts() (text string) {
+	for _, f := range all {
+		if f.Value != int64(0) {
+			text += fmt.Sprintf(" %s=%v", strings.ToLower(f.Name[strings.LastIndex(f.Name, " ")+1:]), f.Value)
+		}
+	}
+	return text
 }
 
 // given leaves out those that are empty.
@@ -88,24 +107,33 @@ func milliseconds(d time.Duration, loops float64) json.Number {
 	return number(1000*d.Seconds()/max(loops, 1), 3)
 }
 
-func (r Report) summary() (all Fields) {
+// summary returns what follows the plan. A part that the options do not ask for is nil.
+func (r Report) summary() (planning, serialization, execution Fields) {
 	if r.Summary {
-		all = Fields{{"Planning Time", milliseconds(r.Run.Planning, 1)}}
+		planning = Fields{{"Planning Time", milliseconds(r.Run.Planning, 1)}}
+	}
+	if r.Serialize != "" && r.Timing {
+		serialization = Fields{{"Time", milliseconds(r.Run.Serializing, 1)}}
+	}
+	if r.Serialize != "" {
+		serialization = append(serialization, Field{"Output Volume", (r.Run.Output + 1023) / 1024}, Field{"Format", r.Serialize})
 	}
 	if r.Summary && r.Analyze {
-		all = append(all, Field{"Execution Time", milliseconds(r.Run.Took, 1)})
+		execution = Fields{{"Execution Time", milliseconds(r.Run.Took, 1)}}
 	}
-	return all
+	return planning, serialization, execution
 }
 
 // Run is what was measured of a whole statement.
 type Run struct {
 	Rows           int64
 	Planning, Took time.Duration
+	Serializing    time.Duration // the part of Took in which the rows were encoded
+	Output         int64         // the bytes of the encoded rows
 }
 
 // figures are those of a node that are shown.
-type figures struct{ costs, times, rows, removed, sort, buffers Fields }
+type figures struct{ costs, times, rows, tuples, removed, sort, storage, buffers Fields }
 
 func (r Report) figures(n *Node) (f figures) {
 	if r.Costs {
@@ -117,9 +145,21 @@ func (r Report) figures(n *Node) (f figures) {
 	}
 	loops := float64(c.Loops)
 	each := func(rows int64) json.Number { return number(float64(rows)/max(loops, 1), 0) }
-	f.rows = Fields{{"Actual Rows", number(float64(c.Rows)/max(loops, 1), r.Decimals)}, {"Actual Loops", number(loops, 0)}}
+	decimals := 0
+	if r.Detailed {
+		decimals = 2
+	}
+	f.rows = Fields{{"Actual Rows", number(float64(c.Rows)/max(loops, 1), decimals)}, {"Actual Loops", number(loops, 0)}}
 	if r.Timing {
 		f.times = Fields{{"Actual Startup Time", milliseconds(c.Startup, loops)}, {"Actual Total Time", milliseconds(c.Total, loops)}}
+	}
+	if n.Operation == "Merge" {
+		f.tuples = Fields{
+			{"Tuples Inserted", c.Inserted},
+			{"Tuples Updated", c.Updated},
+			{"Tuples Deleted", c.Deleted},
+			{"Tuples Skipped", c.Given - c.Inserted - c.Updated - c.Deleted},
+		}
 	}
 	if rows := c.RemovedByJoin.Load(); rows > 0 {
 		f.removed = Fields{{"Rows Removed by Join Filter", each(rows)}}
@@ -130,6 +170,12 @@ func (r Report) figures(n *Node) (f figures) {
 	if rows := c.Removed.Load(); rows > 0 {
 		f.removed = append(f.removed, Field{"Rows Removed by Filter", each(rows)})
 	}
+	if n.Type == "Index Only Scan" {
+		f.removed = append(f.removed, Field{"Heap Fetches", 0}) // an index has only rows that its snapshot sees
+	}
+	if n.Index != "" && r.Detailed {
+		f.removed = append(f.removed, Field{"Index Searches", c.Searches})
+	}
 	if c.Loops > 0 && strings.HasSuffix(n.Type, "Sort") {
 		method, space := "quicksort", "Memory"
 		if c.Spilled {
@@ -138,6 +184,8 @@ func (r Report) figures(n *Node) (f figures) {
 			method = "top-N heapsort"
 		}
 		f.sort = Fields{{"Sort Method", method}, {"Sort Space Used", (c.Bytes + 1023) / 1024}, {"Sort Space Type", space}}
+	} else if r.Detailed && c.Loops > 0 && (n.Type == "Materialize" || n.Type == "WindowAgg") {
+		f.storage = Fields{{"Storage", map[bool]string{true: "Disk", false: "Memory"}[c.Spilled]}, {"Maximum Storage", (c.Bytes + 1023) / 1024}}
 	} else if c.Spilled {
 		f.removed = append(f.removed, Field{"Storage", "Disk"})
 	}
@@ -182,10 +230,18 @@ func (n *Node) target() string {
 	} else if n.Schema != "" {
 		text += catalog.QuoteIdent(n.Schema) + "."
 	}
-	if text += catalog.QuoteIdent(on); n.Alias != on && n.Alias != "" {
-		text += " " + catalog.QuoteIdent(n.Alias)
+	if text += QuoteAlias(on); n.Alias != on && n.Alias != "" {
+		text += " " + QuoteAlias(n.Alias)
 	}
 	return text
+}
+
+// QuoteAlias writes the name of an item of FROM. That of JSON_TABLE is a key word in the versions of PostgreSQL that have the function.
+func QuoteAlias(name string) string {
+	if name == "json_table" {
+		return `"json_table"`
+	}
+	return catalog.QuoteIdent(name)
 }
 
 // details returns the lines of a node that are known without a run.
@@ -210,12 +266,22 @@ func (r Report) text(n *Node, lead string) []string {
 	default:
 		head += fmt.Sprintf(" (actual rows=%v loops=%v)", f.rows.values()...)
 	}
-	lines := append([]string{head}, slices.Concat(n.details(), f.removed).lines(indent, "")...)
+	lines := []string{head}
+	if n.Disabled && r.Detailed {
+		lines = append(lines, indent+"Disabled: true")
+	}
+	lines = append(lines, slices.Concat(n.details(), f.removed).lines(indent, "")...)
 	if f.sort != nil {
 		lines = append(lines, indent+fmt.Sprintf("Sort Method: %[1]v  %[3]v: %[2]vkB", f.sort.values()...))
 	}
+	if f.storage != nil {
+		lines = append(lines, indent+fmt.Sprintf("Storage: %v  Maximum Storage: %vkB", f.storage.values()...))
+	}
 	for _, table := range n.Targets {
 		lines = append(lines, indent+n.Operation+table.target())
+	}
+	if counts := f.tuples.counts(); counts != "" {
+		lines = append(lines, indent+"Tuples:"+counts)
 	}
 	if f.buffers != nil {
 		lines = append(lines, indent+fmt.Sprintf("Buffers: shared hit=%v read=%v", f.buffers.values()...))
@@ -245,6 +311,8 @@ func (n *Node) relationshipOf(below *Node) string {
 		return below.Relationship
 	case strings.HasSuffix(n.Type, "Append") || n.Type == "BitmapOr":
 		return "Member"
+	case n.Type == "Subquery Scan":
+		return "Subquery"
 	case below == n.Plans[0]:
 		return "Outer"
 	}
@@ -252,7 +320,11 @@ func (n *Node) relationshipOf(below *Node) string {
 }
 
 func (r Report) fields() Fields {
-	return slices.Concat(Fields{{"Plan", r.node(r.Plan, "")}}, r.More, r.summary())
+	planning, serialization, execution := r.summary()
+	if serialization != nil {
+		serialization = Fields{{"Serialization", serialization}}
+	}
+	return slices.Concat(Fields{{"Plan", r.node(r.Plan, "")}}, r.More, planning, serialization, execution)
 }
 
 var strategies = map[string]string{"Aggregate": "Plain", "GroupAggregate": "Sorted", "HashAggregate": "Hashed"}
@@ -278,7 +350,7 @@ func (r Report) node(n *Node, relationship string) Fields {
 		{"Scan Direction", direction},
 		{"Index Name", n.Index},
 		{"Relation Name", n.Relation},
-		{"Function Name", n.Function},
+		{strings.TrimSuffix(n.Type, " Scan") + " Name", n.Function},
 		{"CTE Name", n.CTE},
 		{"Schema", n.Schema},
 		{"Alias", n.Alias},
@@ -286,7 +358,13 @@ func (r Report) node(n *Node, relationship string) Fields {
 	if strategies[n.Type] != "" {
 		all[0].Value = "Aggregate"
 	}
-	all = slices.Concat(all, f.costs, f.times, f.rows, n.details(), f.removed, f.sort, f.buffers).given()
+	if n.Type == "HashSetOp" {
+		all[0].Value, all[1].Value = "SetOp", "Hashed"
+	}
+	if all = slices.Concat(all, f.costs, f.times, f.rows); r.Detailed {
+		all = append(all, Field{"Disabled", n.Disabled})
+	}
+	all = slices.Concat(all, n.details(), f.tuples, f.removed, f.sort, f.storage, f.buffers).given()
 	var targets []Fields
 	for _, table := range n.Targets {
 		targets = append(targets, Fields{{"Relation Name", table.Relation}, {"Schema", table.Schema}, {"Alias", table.Alias}}.given())

@@ -16,6 +16,7 @@ type Node struct {
 
 	Function, CTE, Command, Operation string
 	Backward, Parallel                bool
+	Disabled                          bool           // a setting has turned its kind off, and there was no other way
 	Stage                             string         // of an aggregate around a Gather: "Partial" or "Finalize"
 	SubPlans                          []*Node        // that its expressions run, and queries of WITH
 	Name, Relationship                string         // of such a plan: "SubPlan 1" and "SubPlan"

@@ -33,7 +33,7 @@ func (r *appended) plan(p *planner, req request) *path {
 		return p.nothing(len(req.order))
 	}
 	below := request{quals: quals, repeated: req.repeated}
-	if len(pruned.numbers) == 1 && pruned.tests == nil {
+	if len(pruned.numbers) == 1 {
 		below.order, below.rows = req.order, req.rows
 		return p.filtered(p.best(r.inputs[pruned.numbers[0]], below), rest, r.outputs)
 	}

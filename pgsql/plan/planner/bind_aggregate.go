@@ -47,7 +47,7 @@ func (p *planner) bindAggregate(x *tree.Aggregate) *expr.Expr {
 	l.grouped = false
 	written := slices.Concat(x.Direct, x.Args)
 	args := p.bindArguments(x, x.Fn, written)
-	c := &aggregateCall{result: expr.ColumnAt(p.newSlot(), x.OID), filter: p.bindOrNil(x.Filter), distinct: x.Distinct}
+	c := &aggregateCall{result: expr.ColumnAt(p.newSlot(), x.OID), filter: p.bindOrNil(x.Filter), distinct: x.Distinct, orderedSet: x.Direct != nil}
 	if x.Distinct || len(x.Order) > 0 {
 		args = p.sortedArguments(c, x, written, args)
 	}
@@ -121,7 +121,7 @@ func (p *planner) bindWindowCall(x *tree.WindowCall) *expr.Expr {
 	if at := slices.Index(w.written, x); at >= 0 {
 		return w.calls[at].result
 	}
-	c := &windowCall{name: x.Fn.Name, result: expr.ColumnAt(p.newSlot(), x.OID), filter: p.bindOrNil(x.Filter), args: p.bindArguments(x, x.Fn, x.Args)}
+	c := &windowCall{name: x.Fn.Name, over: x.Win, result: expr.ColumnAt(p.newSlot(), x.OID), filter: p.bindOrNil(x.Filter), args: p.bindArguments(x, x.Fn, x.Args)}
 	if x.Fn.Kind != 'w' {
 		c.name = ""
 		c.AggregateFunction, c.args = p.aggregateOf(x.Fn, x.Args, c.args, x.OID)

@@ -42,6 +42,9 @@ func (p *planner) bind(x tree.Expr) *expr.Expr {
 	if len(p.shared) > 0 && p.shared[x] != nil {
 		y = p.shared[x]
 	}
+	if op, is := x.(*tree.Op); is && y == nil {
+		y = p.bindContainment(op)
+	}
 	if y == nil {
 		y = p.noteSource(x, p.bindNode(x).As(x.Type()))
 	}

@@ -35,9 +35,27 @@ func (p *planner) bindItem(item tree.FromItem, nullable bool) relation {
 	left := p.bindItem(j.Left, nullable || kind == exec.RightJoin || kind == exec.FullJoin)
 	right := p.bindItem(j.Right, nullable || kind == exec.LeftJoin || kind == exec.FullJoin)
 	if kind == exec.InnerJoin {
-		return p.bindWhere(newJoin(kind, left, right, nil), j.On)
+		return p.bindWhere(crossed(left, right), j.On)
 	}
 	return newJoin(kind, left, right, expr.Conjuncts(p.bindOrNil(j.On)))
+}
+
+// crossed pairs each row of one relation with each of another. One row of constants on the right needs no join.
+func crossed(left, right relation) relation {
+	_, joins := left.(*join) // the search for an order of joins does not look into a project
+	if r, ok := right.(*project); ok && !joins && isConstantRow(r) {
+		return newProject(left, r.slots, r.values)
+	}
+	return newJoin(exec.InnerJoin, left, right, nil)
+}
+
+// isConstantRow tells whether a relation is one row, which has nothing but constants.
+func isConstantRow(rows relation) bool {
+	if r, ok := rows.(*project); ok && !slices.ContainsFunc(r.values, func(x *expr.Expr) bool { return x.Kind != expr.Const }) {
+		rows = r.input
+	}
+	_, one := rows.(*oneRow)
+	return one
 }
 
 func (p *planner) bindLeaf(r *tree.Entry, nullable bool) (rows relation) {
@@ -63,6 +81,7 @@ func (p *planner) bindLeaf(r *tree.Entry, nullable bool) (rows relation) {
 
 // bindSubquery binds a view, a sub-query, or a query of WITH that stands in the place of its reference.
 func (p *planner) bindSubquery(r *tree.Entry, nullable bool) relation {
+	first := p.compiler.NewSlots(0)
 	rows, columns := p.bindQuery(r.Source())
 	for i, c := range r.Columns {
 		if i >= len(columns) {
@@ -71,11 +90,15 @@ func (p *planner) bindSubquery(r *tree.Entry, nullable bool) relation {
 			columns[i] = integer(1)
 		}
 	}
+	if f, is := rows.(*functions); is && r.JSONTable != nil && p.showing != nil {
+		p.noteJSONTable(r, f, columns)
+	}
 	outputs := rows.props().outputs
 	rows, columns = p.projecting(rows, columns, func(_ int, x *expr.Expr) bool {
 		return nullable && !expr.NullWith(x, outputs) || x.Size() > inlinedSizeMax || x.Costly() && isOneRow(rows)
 	})
 	p.bindEntry(r, &binding{columns: columns})
+	p.noteSubquery(r, first, columns)
 	return rows
 }
 

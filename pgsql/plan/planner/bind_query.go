@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/rowstore"
@@ -152,7 +153,10 @@ func (p *planner) bindRest(l *level, rows relation) selection {
 		places = append(places, place(x, -1))
 	}
 	if l.grouped = false; q.Grouping {
-		rows = newFilter(newGroup(rows, keys, l.aggregates), having)
+		presorted, within := p.presort(rows, keys, l.aggregates)
+		g := newGroup(presorted, p.independentKeys(keys), l.aggregates)
+		g.within, g.written = within, true
+		rows = newFilter(g, having)
 	}
 	s.rows = p.addWindows(l, beforeWindows.over(rows))
 	p.arrange(&s, places, sets)
@@ -245,6 +249,11 @@ func (p *planner) orderOf(x tree.Expr) expr.Order {
 // sortKeyOf returns a key of the tree over the expression that it was bound to.
 func (p *planner) sortKeyOf(k tree.SortKey, x *expr.Expr) sortKey {
 	key := sortKey{x: x, order: p.orderOf(k.X), desc: k.Desc, nullsFirst: k.NullsFirst}
+	if _, isColumn := k.X.(*tree.Var); p.showing != nil && isColumn && k.X.Type() != types.NameOID {
+		if collation := p.Common.Collations.OfColumn(k.X); collation != catalog.DefaultCollationOID {
+			key.collation = collation
+		}
+	}
 	if k.ByBytes {
 		key.order = expr.OrderOf(k.X.Type(), types.Order{})
 	}
@@ -314,6 +323,7 @@ func (p *planner) bindValues(q *tree.Query) relation {
 	v.slots = slots
 	p.bindEntry(entry, &binding{columns: columns})
 	v.label = p.newLabel(entry, "*VALUES*")
+	p.noteEntries(1)
 	return v
 }
 

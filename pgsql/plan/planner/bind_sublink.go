@@ -36,6 +36,10 @@ func (p *planner) bindConditions(rows relation, conditions, met []tree.Expr) rel
 				rows = semiJoin(exec.SemiJoin, rows, inner, nil)
 			}
 		case link != nil && link.Kind == ast.AnySubLink && !not && !link.Not:
+			if in := p.bindValuesList(link); in != nil {
+				quals = append(quals, in)
+				break
+			}
 			left := p.bindAll(link.Tests)
 			inner, columns := p.bindInner(link.Query)
 			if slices.ContainsFunc(left, (*expr.Expr).Volatile) || !readsOf(left).Meets(rows.props().outputs) || inner.props().volatile && !p.settled(inner.props().outer) {
@@ -167,6 +171,7 @@ func (p *planner) quantified(x *tree.SubLink, left []*expr.Expr, rows relation, 
 	all := x.Kind == ast.AllSubLink
 	slots, operands := p.newColumns(len(left), func(i int) types.OID { return left[i].Type })
 	q := &subquery{p: p, kind: exec.Any, rows: rows, value: negatedIf(all, p.comparisonWith(x, operands, columns))}
+	p.noteComparison(q, x, operands, columns)
 	// A hash table pays if the rows stay the same while the rows of the query around them go by.
 	own, steady := p.levels[len(p.levels)-1].first, true
 	for slot := range rows.props().outer.Union(readsOf(columns)).Without(rows.props().outputs).All() {

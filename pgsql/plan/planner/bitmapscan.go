@@ -144,7 +144,7 @@ func (c *scanCosting) buildBitmap(b bitmap, t *path, need expr.Slots) *step {
 		search.showScanOf(c.label)
 		scan := exec.BitmapIndexScan{Counters: search.counters()}
 		if one.tree != nil {
-			scan.Range = new(c.keyRange(search, one.tree, ordering{}))
+			scan.Range = new(c.keyRange(search, one.tree, ordering{}, nil))
 		} else {
 			scan.Inverted = &exec.InvertedSearch{Index: one.index.tree, InvertedSearch: one.inverted, Value: search.eval(one.value)}
 			c.showSearch(search, one.index, []*expr.Expr{one.qual})
@@ -159,5 +159,6 @@ func (c *scanCosting) buildBitmap(b bitmap, t *path, need expr.Slots) *step {
 	}
 	node.Scan, s.node = c.reading(s, c.quals, need), node
 	s.showRechecks(b)
+	s.markDisabled(distribution.BitmapScans)
 	return s
 }

@@ -10,6 +10,8 @@
 // meet, the order that is wanted, and how many rows. A relation passes on to its input what it can. Thus conditions
 // reach the scans, and an index can spare a sort. A condition may read the slots of an outer row; that is all there is to the
 // inner side of a nested loop, to LATERAL and to a correlated sub-query. Each kind of relation has a file.
+// On the way, work goes that cannot change the rows: joins of a table with itself (selfjoin.go), tests for NULL (notnull.go), and keys
+// of groups and sorts (keys.go).
 //
 // Building turns the chosen path into operators. Only then is it known which slots are needed, and only these are read and kept.
 //

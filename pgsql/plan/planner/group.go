@@ -17,6 +17,10 @@ type group struct {
 	keys  []sortKey
 	calls []*aggregateCall
 	stage exec.Stage
+	// within is the order that the rows of each group must have for the calls that are presorted.
+	within  []sortKey
+	written bool // it is GROUP BY
+	fixed   bool // all rows have the same keys, which only tell one group from none
 }
 
 // aggregateCall is the call of an aggregate.
@@ -30,6 +34,8 @@ type aggregateCall struct {
 	inputs   []*expr.Expr
 	order    []sortKey
 	distinct bool
+	// presorted tells that the rows come in that order. They never do for an ordered set, which WITHIN GROUP is.
+	presorted, orderedSet bool
 }
 
 // overRows returns what the call computes for each row.
@@ -56,12 +62,19 @@ func newGroup(input relation, keys []sortKey, calls []*aggregateCall) *group {
 func (g *group) plan(p *planner, req request) *path {
 	below, rest := request{repeated: req.repeated}, req.quals
 	if len(g.keys) == 0 {
-		t := g.inStages(p, p.best(g.input, below), func(g *group, in *path) *path { return g.bySorted(p, in, nil) })
+		below.order = g.within
+		t := g.inStages(p, p.sortedFor(p.best(g.input, below), below), func(g *group, in *path) *path { return g.bySorted(p, in, nil) })
 		t = (&request{}).cheaper(t, g.byExtremes(p, below))
-		t.sorted = len(req.order)
+		t.sorted, t.single = len(req.order), true
 		return p.filtered(t, rest, g.outputs)
 	}
 	below.quals, rest = split(req.quals, onlyReads(g.keys, g))
+	if varying := varyingKeys(g.keys, g.input, below.quals); len(varying) == 0 {
+		return p.filtered(g.asOne(p, below, len(req.order)), rest, g.outputs)
+	} else if len(varying) < len(g.keys) {
+		g = new(*g)
+		g.keys = varying
+	}
 	if rest != nil {
 		req.rows /= p.selectivity(rest, g.outputs)
 	}
@@ -79,13 +92,17 @@ func (g *group) plan(p *planner, req request) *path {
 	}
 	if mustSort || p.effort < effortMax {
 		var sorted int
-		below.order, sorted = g.orderFor(req.order)
-		if sorted == len(req.order) {
+		keys := g.keys
+		if !p.Facts.Shuns(reorderingOf(g)) {
+			keys = p.inOrderOfInput(keys, g.input)
+		}
+		keys, sorted = orderFor(keys, req.order)
+		if below.order = append(slices.Clip(keys), g.within...); sorted == len(req.order) {
 			below.rows = req.rows * rowsPerKey
 		}
 		// A sort loses the order of the rows within a group. A hash table keeps it, and is seldom slower.
 		if in := p.best(g.input, below); mustSort || in.sorted == len(below.order) || in.sorted > 0 && below.rows > 0 {
-			t := g.bySorted(p, p.sortedFor(in, request{order: below.order}), below.order)
+			t := g.bySorted(p, p.sortedFor(in, request{order: below.order}), keys)
 			t.sorted = sorted
 			best = req.cheaper(best, t)
 		}
@@ -93,10 +110,35 @@ func (g *group) plan(p *planner, req request) *path {
 	return p.filtered(best, rest, g.outputs)
 }
 
+// asOne is the path for rows that all have the same keys. It has the order of any request with so many keys.
+func (g *group) asOne(p *planner, below request, sorted int) *path {
+	if g.calls == nil && !g.volatile {
+		below.rows = 1
+		return p.firstRow(p.gathered(p.best(g.input, below), below), sorted)
+	}
+	below.order = g.within
+	whole := *g
+	whole.fixed = true
+	t := whole.bySorted(p, p.gathered(p.sortedFor(p.best(g.input, below), below), request{}), g.keys)
+	t.rows, t.sorted, t.single = 1, sorted, true
+	return t
+}
+
+// firstRow gives only the first row of a path. It has the order of any request with so many keys.
+func (p *planner) firstRow(in *path, sorted int) *path {
+	t := &path{rows: 1, startup: in.costFor(1), total: in.costFor(1), sorted: sorted, single: true}
+	t.build = func(need expr.Slots) *step {
+		s := p.newStep("Limit", t)
+		s.node = &exec.Limit{Input: s.input(in.build(need)), Count: s.eval(integer(1))}
+		return s
+	}
+	return t
+}
+
 // inKeyOrder sorts hashed groups by all keys if a request wants them by some. Groups that are equal in these then come in
 // the same order as from sorted rows. whole tells that all groups go to the request.
 func (g *group) inKeyOrder(p *planner, groups *path, req request, whole bool) *path {
-	order, sorted := g.orderFor(req.order)
+	order, sorted := orderFor(g.keys, req.order)
 	if sorted == 0 || sorted < len(req.order) || len(order) <= sorted {
 		return groups
 	}
@@ -108,20 +150,20 @@ func (g *group) inKeyOrder(p *planner, groups *path, req request, whole bool) *p
 	return &t
 }
 
-// orderFor arranges the keys so that they begin with as many keys of a wanted order as can be, and returns how many that is.
-func (g *group) orderFor(wanted []sortKey) (order []sortKey, sorted int) {
+// orderFor arranges the keys of groups so that they begin with as many keys of a wanted order as can be, and returns how many that is.
+func orderFor(keys, wanted []sortKey) (order []sortKey, sorted int) {
 	for _, w := range wanted {
-		if !slices.ContainsFunc(g.keys, func(k sortKey) bool {
+		if !slices.ContainsFunc(keys, func(k sortKey) bool {
 			return expr.Same(k.x, w.x) && k.order.Collation == w.order.ForEquality().Collation
 		}) {
 			break
 		}
 		order, sorted = withKeys(order, []sortKey{w}), sorted+1
 	}
-	if len(order) == len(g.keys) { // no two groups agree in these
+	if len(order) == len(keys) { // no two groups agree in these
 		sorted = len(wanted)
 	}
-	return withKeys(order, g.keys), sorted
+	return withKeys(order, keys), sorted
 }
 
 // work is the cost of the calls for one row.
@@ -137,7 +179,7 @@ func (g *group) work(p *planner) (cost float64) {
 // bySorted aggregates a path that is sorted by the keys, in the order that they have here.
 func (g *group) bySorted(p *planner, in *path, keys []sortKey) *path {
 	if g.calls == nil && keys != nil {
-		return p.unique(in, keys)
+		return p.unique(in, keys, g.written)
 	}
 	t := &path{rows: p.groups(expressionsOf(keys), in.rows), total: in.total + in.rows*(compareCost+g.work(p))}
 	t.startup = in.startup + (t.total-in.startup)/t.rows
@@ -172,6 +214,7 @@ func (g *group) byHashing(p *planner, in *path) *path {
 		for _, c := range g.calls {
 			held = held.Union(readsOf(c.overRows()).Intersect(s.writes))
 		}
+		s.markDisabled(distribution.HashAggregates)
 		node.Serial = p.newSlot()
 		node.Overflow, s.node = rowstore.NewSorting(append(storeKeys(g.keys), rowstore.Key{Slot: node.Serial}), held), node
 		return s
@@ -210,14 +253,19 @@ func (g *group) build(s *step, in *path, keys []sortKey, need expr.Slots) exec.A
 			for i, x := range c.inputs {
 				call.Inputs = append(call.Inputs, exec.Assignment{Slot: c.slots[i], Value: s.eval(x)})
 			}
-			if call.Sorting = rowstore.NewSorting(storeKeys(c.order), expr.SlotsOf(c.slots...)); c.distinct {
+			if !c.presorted {
+				call.Sorting = rowstore.NewSorting(storeKeys(c.order), expr.SlotsOf(c.slots...))
+			}
+			if c.distinct {
 				call.Distinct = groupKeys(c.order)
 			}
 		}
 		s.sets(append(slices.Clip(c.slots), c.result.Slot)...)
 		node.Calls = append(node.Calls, call)
 	}
-	s.showKeys("Group Key", keys)
+	if !g.fixed {
+		s.showKeys("Group Key", keys)
+	}
 	return node
 }
 
@@ -239,13 +287,7 @@ func (g *group) byExtremes(p *planner, below request) (t *path) {
 		if in.sorted == 0 {
 			return nil
 		}
-		first := &path{rows: 1, startup: in.costFor(1), total: in.costFor(1)}
-		first.build = func(need expr.Slots) *step {
-			s := p.newStep("Limit", first)
-			s.node = &exec.Limit{Input: s.input(in.build(need)), Count: s.eval(integer(1))}
-			return s
-		}
-		one := (&group{calls: []*aggregateCall{c}}).bySorted(p, first, nil)
+		one := (&group{calls: []*aggregateCall{c}}).bySorted(p, p.firstRow(in, 0), nil)
 		if t == nil {
 			t = one
 		} else {

@@ -20,6 +20,7 @@ type index struct {
 	unique    int
 	covers    expr.Slots   // the columns that can be read from it
 	predicate []*expr.Expr // of a partial index
+	primary   bool         // it is the table, whose primary key is the rowid
 	bound     bool         // the expressions and the predicate have been analyzed
 }
 
@@ -63,7 +64,7 @@ func (s *scan) allIndexes(p *planner) []*index {
 	s.indexes = append(s.indexes, own)
 	for _, def := range s.table.Indexes {
 		if def.Physical == "" && def.Primary {
-			own.name = def.Name
+			own.name, own.primary = def.Name, true
 		} else if def.Physical != "" && !def.Invalid && !slices.Contains(p.Facts.Lacks, def.Physical) {
 			s.indexes = append(s.indexes, s.indexOf(p, def, rowid))
 		}

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/catalog"
@@ -159,7 +160,7 @@ func (c *scanCosting) fetch(s *search) float64 {
 			scattered = 1 - column.Correlation*column.Correlation
 		}
 	}
-	return c.visit() + scattered*(c.descent()/2+pageCost*c.missShare())
+	return c.visit() + seekCost + scattered*(c.descent()/2+pageCost*c.missShare())
 }
 
 // byIndex returns the path of an Index Scan, or nil where that is of no use.
@@ -187,21 +188,30 @@ func (c *scanCosting) byClusteredIndex() *path {
 
 func (c *scanCosting) indexPath(s *search, o ordering) *path {
 	_, filter := split(c.quals, func(x *expr.Expr) bool { return slices.Contains(s.exact, x) })
+	checked, filter := split(filter, func(x *expr.Expr) bool { return s.keyOf(x, c.outputs) >= 0 })
 	entries, descents := c.entries(s)
 	seek := c.descent() + pageCost*c.missShare()/2
 	t := &path{rows: min(c.result, max(entries, 1)), startup: c.p.disabled(distribution.IndexScans) + seek + c.p.costOf(s.quals...), sorted: o.sorted}
-	// Of two indexes that the estimates cannot tell apart, the one that leaves less to the filter wins.
-	t.total = t.startup + (descents-1)*seek + entries*(rowCost+c.fetch(s)+c.p.costOf(filter...)) + float64(len(filter))
+	fetched := entries
+	if _, more := split(checked, func(x *expr.Expr) bool { return slices.Contains(s.quals, x) }); more != nil {
+		fetched = max(t.rows, entries*c.p.selectivity(more, c.outputs))
+	}
+	// Of two indexes that the estimates cannot tell apart, the one that leaves less to test wins.
+	t.total = t.startup + (descents-1)*seek + entries*(rowCost+c.p.costOf(checked...)) + fetched*(c.fetch(s)+c.p.costOf(filter...)) + float64(len(checked)+len(filter))
+	t.single = s.single()
 	t.build = func(need expr.Slots) *step {
 		early := c.early(filter, need)
-		covered, kind := early.Union(need.Intersect(c.outputs)).Within(s.covers), "Index Scan"
-		if covered && s.def != nil {
+		read := early.Union(need.Intersect(c.outputs))
+		covered, kind := read.Within(s.covers), "Index Scan"
+		if covered && s.def != nil || s.primary && read.Within(readsOf(s.keys[0].xs)) {
 			kind = "Index Only Scan"
 		}
 		step := c.newStep(kind, t)
-		keys := c.keyRange(step, s, o)
-		step.node = &exec.IndexScan{Range: keys, Scan: c.reading(step, filter, need), EarlyInIndex: early.Within(s.covers), LateInIndex: covered}
-		if step.shown != nil {
+		node := &exec.IndexScan{Range: c.keyRange(step, s, o, checked), EarlyInIndex: early.Within(s.covers), LateInIndex: covered}
+		node.Scan, node.Checked, node.Check = c.reading(step, filter, need), c.stored(readsOf(checked).Intersect(c.outputs)), step.test(checked)
+		step.writes = step.writes.Union(readsOf(checked).Intersect(c.outputs))
+		step.markDisabled(distribution.IndexScans)
+		if step.node = node; step.shown != nil {
 			step.shown.Backward = o.backward
 		}
 		return step
@@ -209,14 +219,31 @@ func (c *scanCosting) indexPath(s *search, o ordering) *path {
 	return t
 }
 
-// keyRange compiles a search for a step.
-func (c *scanCosting) keyRange(step *step, s *search, o ordering) exec.KeyRange {
-	keys := exec.KeyRange{Index: s.tree, NotNull: s.notNull, Backward: o.backward, MoveNulls: o.moveNulls, Unique: s.findsOneEach()}
+// keyOf returns the number of the key about which a condition is one that the entries of the index can answer, or -1.
+func (s *search) keyOf(x *expr.Expr, own expr.Slots) int {
+	r, ok := restrictionOf(x, own)
+	if !ok || s.def == nil || x.Costly() || r.op == expr.NotEqual || !x.Reads().Intersect(own).Within(s.covers) || !expr.Leakproof(x, own) {
+		return -1
+	}
+	return slices.IndexFunc(s.keys[:len(s.keys)-1], func(k indexKey) bool { return k.serves(&r) })
+}
+
+// keyRange compiles a search for a step. checked are more conditions that the step tests on the entries.
+func (c *scanCosting) keyRange(step *step, s *search, o ordering, checked []*expr.Expr) exec.KeyRange {
+	keys := exec.KeyRange{Counters: step.counters(), Index: s.tree, NotNull: s.notNull, Backward: o.backward, MoveNulls: o.moveNulls, Unique: s.findsOneEach()}
 	for _, r := range s.equal {
 		keys.Equal = append(keys.Equal, exec.KeyValues{List: step.evals(r.values), Array: step.eval(r.array), Null: r.op == expr.NotDistinct})
 	}
 	keys.Lower, keys.Upper = c.keyBound(step, s, s.lower), c.keyBound(step, s, s.upper)
-	c.showSearch(step, s.index, s.quals)
+	quals := s.quals
+	if step.shown != nil && checked != nil { // PostgreSQL lists them by their keys, and else as they are written
+		_, more := split(checked, func(x *expr.Expr) bool { return slices.Contains(quals, x) })
+		quals = slices.Concat(quals, more)
+		slices.SortStableFunc(quals, func(x, y *expr.Expr) int {
+			return cmp.Or(max(s.keyOf(x, c.outputs), 0)-max(s.keyOf(y, c.outputs), 0), slices.Index(c.quals, x)-slices.Index(c.quals, y))
+		})
+	}
+	c.showSearch(step, s.index, quals)
 	return keys
 }
 

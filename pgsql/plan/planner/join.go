@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
+	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/types"
 )
 
@@ -160,6 +161,7 @@ func (p *planner) nestedLoop(j joining, each float64) *path {
 		inner := j.inner.build(need)
 		outer := j.outer.build(need.Union(inner.reads.Without(inner.writes)))
 		s.node = &exec.NestedLoop{Join: s.join(j, outer, inner, need)}
+		s.markDisabled(distribution.NestedLoops)
 		return s
 	}
 	return t

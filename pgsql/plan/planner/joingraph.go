@@ -49,6 +49,7 @@ type graph struct {
 	quals      []*expr.Expr // as they are collected
 	conditions []*condition
 	others     []*expr.Expr // conditions that read no item
+	twins      []*twin      // of the scans that others stand for
 	repeated   bool
 	open       bool // it reads slots that others set, so workers cannot share its joins
 }
@@ -56,18 +57,20 @@ type graph struct {
 // planJoins plans a relation together with the joins and filters at its top.
 func (p *planner) planJoins(r relation, req request) *path {
 	g := &graph{p: p, outputs: r.props().outputs, quals: p.simplified(req.quals), repeated: req.repeated, open: readsOutside(r, req.quals)}
-	g.collect(r)
+	if g.collect(r); len(g.items) > 1 {
+		g.removeSelfJoins()
+	}
 	if len(g.items) == 1 {
 		req.quals = g.quals
-		return p.best(g.items[0].relation, req)
+		return g.withTwins(p.best(g.items[0].relation, req))
 	}
 	g.spreadConstants()
 	g.distribute()
 	each, once := split(g.others, (*expr.Expr).Volatile)
-	if slices.ContainsFunc(once, func(x *expr.Expr) bool { return x.Kind == expr.Const }) {
+	if neverMet(once) {
 		return p.nothing(len(req.order))
 	}
-	return p.gated(p.filtered(g.search(req), each, g.outputs), once)
+	return g.withTwins(p.gated(p.filtered(g.search(req), each, g.outputs), once))
 }
 
 // collect takes a relation apart. The conditions that are there so far apply to all its rows.
@@ -150,6 +153,28 @@ func (g *graph) spreadConstants() {
 			}
 		}
 	}
+	// An equality of two columns that are both fixed to one value holds for all rows that are left.
+	holds := func(x *expr.Expr, given []*expr.Expr) bool {
+		if x.Kind != expr.Compare || x.Op != expr.Equal || x.Args[0].Kind != expr.Column || x.Args[1].Kind != expr.Column {
+			return false
+		}
+		r, known := fixed[x.Args[0].Slot]
+		if !known {
+			r, known = fixed[x.Args[1].Slot]
+		}
+		return known && r.order.Collation == x.Order.Collation && !slices.ContainsFunc(x.Args, func(side *expr.Expr) bool {
+			return !g.outputs.Has(side.Slot) || !slices.ContainsFunc(given, func(y *expr.Expr) bool {
+				other, ok := comparisonOf(y, g.outputs)
+				return ok && other.op == expr.Equal && other.order.Collation == r.order.Collation && expr.Same(other.operand, side) && expr.Same(other.values[0], r.values[0])
+			})
+		})
+	}
+	if len(fixed) > 0 && len(g.quals) <= comparedMax {
+		_, g.quals = split(g.quals, func(x *expr.Expr) bool { return holds(x, g.quals) })
+		for _, it := range g.items {
+			_, it.on = split(it.on, func(x *expr.Expr) bool { return holds(x, slices.Concat(g.quals, it.on)) })
+		}
+	}
 }
 
 // distribute gives each condition to the item or the edge that it belongs to.
@@ -157,10 +182,13 @@ func (g *graph) distribute() {
 	for n, it := range g.items {
 		own := expr.SlotsOf(expr.Slot(n))
 		it.lateral = g.itemsOf(it.props().outer)
-		it.local, it.on = split(it.on, func(x *expr.Expr) bool {
+		it.local, it.on = split(withoutNullTests(it.on, g.neverNull), func(x *expr.Expr) bool {
 			items := g.itemsOf(x.Reads())
 			return items.Within(own) && (!items.Empty() || !x.Volatile())
 		})
+		if it.kind == exec.LeftJoin && neverMet(it.local) {
+			it.on, _ = split(it.local, func(x *expr.Expr) bool { return x.Kind == expr.Const })
+		}
 		if it.requires = g.itemsOf(readsOf(it.on)).Without(own); it.kind == exec.SemiJoin {
 			// These conditions are edges, so that the item can also come before those that they read.
 			var outer []*expr.Expr
@@ -186,6 +214,14 @@ func (g *graph) distribute() {
 	for _, c := range g.conditions {
 		c.implied = g.isImplied(c.Expr)
 	}
+}
+
+// neverNull tells whether a slot is a column that is declared NOT NULL, of a table that no join of the graph fills with NULLs.
+func (g *graph) neverNull(slot expr.Slot) bool {
+	return slices.ContainsFunc(g.items, func(it *item) bool {
+		s, is := it.relation.(*scan)
+		return is && it.kind == exec.InnerJoin && s.neverNull(slot)
+	})
 }
 
 func (g *graph) addCondition(x *expr.Expr, items itemSet) {

@@ -329,7 +329,9 @@ func (s *joinSearch) methods(j joining, set *joined, it *item, offer func(*path)
 		}
 	}
 	if !hashes {
-		if it.lateral.Empty() {
+		if it.lateral.Empty() && j.outer.single && !s.repeated {
+			loops(p.nestedLoop(j, j.inner.total))
+		} else if it.lateral.Empty() {
 			j.inner = p.materialized(j.inner)
 			loops(p.nestedLoop(j, j.inner.rows*rereadCost))
 		}

@@ -93,7 +93,7 @@ func (r *lockRows) build(s *step, need expr.Slots, buildInput func(expr.Slots) *
 	}
 	shown := len(p.subPlans)
 	if node.Recheck = again.build(need).node; unmatched != nil {
-		node.Unmatched = unmatched.build(need).node
+		node.Unmatched, node.Joined = unmatched.build(need).node, input.counters()
 	}
 	p.subPlans = p.subPlans[:shown]
 	return node

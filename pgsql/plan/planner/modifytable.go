@@ -228,7 +228,7 @@ func (r *modifyTable) plan(p *planner, req request) *path {
 	t := &path{rows: in.rows, startup: in.startup, total: in.total + in.rows*(storeCost+p.costOf(r.computed...))}
 	t.build = func(need expr.Slots) *step {
 		s := p.newStep("ModifyTable", t)
-		node := &exec.ModifyTable{Row: r.row, Excluded: r.excluded, Before: r.before, After: r.after, Returns: r.returns}
+		node := &exec.ModifyTable{Row: r.row, Excluded: r.excluded, Before: r.before, After: r.after, Returns: r.returns, Counters: s.counters()}
 		node.Input = r.buildInput(s, in, need.Union(readsOf(r.computed)))
 		defer p.computingFor(in.rows)()
 		node.Clause, node.Old, node.Table, node.RowID = s.eval(r.clause), s.evals(r.old), s.eval(r.table), s.eval(r.rowid)

@@ -6,6 +6,8 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec/expr"
+	"polyreme/pgsql/plan/distribution"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
 
@@ -42,6 +44,8 @@ type partitionKey struct {
 	x     *expr.Expr // nil where the query cannot have it
 	oid   types.OID
 	order types.Order
+	// hash is nil unless a user-defined operator class hashes the key. It takes the value as its only parameter.
+	hash func(*distribution.Facts) (hashes []types.Value, known bool)
 }
 
 // span is the values of a key between two ends, and perhaps NULL. The zero value has all values and NULL.
@@ -162,7 +166,11 @@ func (t *partitioning) prepare(p *planner) {
 		bound := parent.children[0].table.Bound
 		for i, column := range parent.table.Key.Columns {
 			key := partitionKey{x: expressions[column.Expr], oid: bound.Types[i], order: bound.OrderOf(i)}
-			if slot := t.entry.slotOf(parent.table, parent.table.ColumnByNum(column.Num)); slot != expr.Discard {
+			stored := parent.table.ColumnByNum(column.Num)
+			if key.oid == types.HashedOID && stored != nil {
+				key.oid, key.hash = p.hasherOf(parent.table.Key, i, stored.Type)
+			}
+			if slot := t.entry.slotOf(parent.table, stored); slot != expr.Discard {
 				key.x = expr.ColumnAt(slot, key.oid)
 			} else if key.x == nil {
 				key.x = p.bindIfCalled(&scan{tableEntry: t.entry, table: parent.table}, column.Expr)
@@ -184,10 +192,29 @@ func (t *partitioning) prepare(p *planner) {
 	}
 }
 
+// hasherOf returns the type and partitionKey.hash of a column of a key that a user-defined operator class hashes. That takes a function
+// whose body can stand in the place of its call, and a type whose equal values are the same. Otherwise the type is HashedOID.
+func (p *planner) hasherOf(key *catalog.PartitionKey, column int, oid types.OID) (types.OID, func(*distribution.Facts) ([]types.Value, bool)) {
+	if !types.IsInteger(oid) && (oid != types.TextOID || p.Common.Collations.Named) {
+		return types.HashedOID, nil
+	}
+	call := p.Hashed(key, column, &tree.Param{Base: tree.Typed(oid, -1, -1), Num: 1})
+	if call == nil {
+		return types.HashedOID, nil
+	}
+	hash := valuesOf([]*expr.Expr{p.bindFormula(&tree.Formula{X: call}, func(int, types.OID) *expr.Expr {
+		return expr.New(expr.Expr{Kind: expr.Param, Type: oid, Number: 1})
+	})})
+	if hash == nil {
+		return types.HashedOID, nil
+	}
+	return oid, hash
+}
+
 // numberOf returns the number of a key, which is added if it is new.
 func (t *partitioning) numberOf(key partitionKey) int {
 	at := slices.IndexFunc(t.keys, func(k partitionKey) bool {
-		return k.x != nil && key.x != nil && expr.Same(k.x, key.x) && k.oid == key.oid && k.order.String() == key.order.String()
+		return k.x != nil && key.x != nil && expr.Same(k.x, key.x) && k.hash == nil && key.hash == nil && k.oid == key.oid && k.order.String() == key.order.String()
 	})
 	if at < 0 {
 		at, t.keys = len(t.keys), append(t.keys, key)
@@ -352,10 +379,17 @@ func (t *partitioning) mayHash(bound *catalog.Bound, keys []int, b box) bool {
 		case s.onlyNull:
 			row = append(row, catalog.Datum{})
 		case s.low != nil && s.high != nil && (s.low == s.high || t.keys[key].compare(s.low, s.high) == 0):
-			row = append(row, catalog.Datum{Value: *s.low})
+			values, known := []types.Value{*s.low}, t.keys[key].oid != types.HashedOID
+			if hash := t.keys[key].hash; hash != nil {
+				values, known = hash(&distribution.Facts{Params: values})
+			}
+			if !known {
+				return true
+			}
+			row = append(row, catalog.Datum{Value: values[0]})
 		default:
 			return true
 		}
 	}
-	return bound.Holds(row)
+	return bound.HoldsHashed(row)
 }

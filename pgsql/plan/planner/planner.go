@@ -3,6 +3,7 @@ package planner
 import (
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/storage"
@@ -19,10 +20,15 @@ type Config struct {
 	Facts *distribution.Facts
 	// Calls tells whether the statement calls a function of the schema. An index over another cannot serve it.
 	Calls func(function uint32) bool
+	// Hashed returns the call by which a user-defined operator class hashes a value of a column of a partition key. It returns nil
+	// unless the body of the function can stand in the place of the call.
+	Hashed func(key *catalog.PartitionKey, column int, value tree.Expr) tree.Expr
 	// Binding, unless it is nil, makes parameters of the columns that the query has from outside.
 	Binding tree.Binding
 	// Parallel tells that the statement does nothing but read, so that workers may run parts of it.
 	Parallel bool
+	// Presorts and ComparesBounds allow what level.PresortedAggregates and level.RangeComparisons describe.
+	Presorts, ComparesBounds bool
 	// WithFormula asks for Query.Formula.
 	WithFormula bool
 	// Explain is nil unless the plan is made to be shown.
@@ -35,8 +41,8 @@ type Explaining struct {
 	Analyze, Timing bool
 	// Verbose asks for the lists of outputs, and for the schemas of tables.
 	Verbose bool
-	// Windows asks for the definitions of windows.
-	Windows bool
+	// Detailed asks for the text of PostgreSQL 18: see level.ExplainDetails.
+	Detailed bool
 	// Facts has the parameters and the settings of the statement, also if the plan does not depend on them.
 	Facts *distribution.Facts
 	// Show prints an expression. qualifier returns what the columns of an entry are qualified with, or "".

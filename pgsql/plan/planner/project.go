@@ -107,7 +107,7 @@ func (r *project) plan(p *planner, req request) *path {
 
 // over computes the values for the rows of a path of the input.
 func (r *project) over(p *planner, in *path) *path {
-	t := &path{rows: in.rows, startup: in.startup, total: in.total + in.rows*p.costOf(r.values...), sorted: in.sorted, division: in.division, empty: in.empty}
+	t := &path{rows: in.rows, startup: in.startup, total: in.total + in.rows*p.costOf(r.values...), sorted: in.sorted, division: in.division, empty: in.empty, single: in.single}
 	t.build = func(need expr.Slots) *step {
 		var computed []int
 		for i, x := range r.values {
@@ -221,10 +221,13 @@ func (p *planner) buildEager(in *path, need expr.Slots) *step {
 
 // materialized keeps the rows of a path for when it runs again.
 func (p *planner) materialized(in *path) *path {
+	if in.empty {
+		return in
+	}
 	t := &path{rows: in.rows, startup: in.startup, total: in.total + in.rows*storeCost, sorted: in.sorted}
 	t.build = func(need expr.Slots) *step {
 		s, input := p.newStep("Materialize", t), in.build(need)
-		s.node = &exec.Materialize{Input: s.input(input), Slots: input.kept(need), Dependence: input.dependence()}
+		s.node = &exec.Materialize{Input: s.input(input), Slots: input.kept(need), Dependence: input.dependence(), Counters: s.counters()}
 		return s
 	}
 	return t

@@ -1,8 +1,6 @@
 package planner
 
 import (
-	"slices"
-
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/plan/distribution"
@@ -82,6 +80,8 @@ type sortKey struct {
 	// left out on their way there. Both are for nearestscan.go.
 	limit    expr.Slot
 	filtered bool
+	// collation is that of the key if EXPLAIN names it, and else 0.
+	collation uint32
 }
 
 // path is one way to get the rows of a relation, with its estimates for one run.
@@ -90,7 +90,7 @@ type path struct {
 	startup, total float64   // the costs up to the first row, and up to the last
 	sorted         int       // by how many of the first keys of the request's order the rows are sorted
 	division       *division // nil unless workers can share the path
-	empty          bool      // it is known to give no row
+	empty, single  bool      // it is known to give no row, or at most one
 	// build makes the operators. need has the slots that those above read, and perhaps others.
 	build func(need expr.Slots) *step
 }
@@ -130,7 +130,7 @@ func (p *planner) best(r relation, req request) *path {
 	p.effort++
 	own, others := split(req.quals, func(x *expr.Expr) bool { return x.Reads().Meets(r.props().outputs) })
 	each, once := split(others, (*expr.Expr).Volatile)
-	if slices.ContainsFunc(once, func(x *expr.Expr) bool { return x.Kind == expr.Const }) { // false or NULL
+	if neverMet(once) {
 		return p.nothing(len(req.order))
 	}
 	if req.quals = own; each != nil {
@@ -193,13 +193,16 @@ func (p *planner) nothing(sorted int) *path {
 
 // filtered tests conditions on the rows of a path, which sets some slots.
 func (p *planner) filtered(in *path, quals []*expr.Expr, own expr.Slots) *path {
-	if len(quals) == 0 {
+	if len(quals) == 0 || in.empty {
 		return in
 	}
 	t := &path{rows: max(1, in.rows*p.selectivity(quals, own)), startup: in.startup, total: in.total + in.rows*p.costOf(quals...), sorted: in.sorted}
-	t.division = in.division
+	t.division, t.single = in.division, in.single
 	t.build = func(need expr.Slots) *step {
 		s := in.build(need.Union(readsOf(quals)))
+		if scan := p.subqueryScan(s, quals, t); scan != nil {
+			return scan
+		}
 		s.addFilter(quals)
 		s.estimate(t)
 		return s
@@ -220,6 +223,13 @@ func (p *planner) gated(in *path, quals []*expr.Expr) *path {
 		return s
 	}
 	return t
+}
+
+// markDisabled has EXPLAIN say that the step runs in a way that a setting has turned off.
+func (s *step) markDisabled(way distribution.Ways) {
+	if s.shown != nil {
+		s.shown.Disabled = s.p.Facts.Shuns(way)
+	}
 }
 
 // disabled returns the cost that keeps a way of running from being chosen, if a setting has turned that way off.

@@ -123,6 +123,9 @@ func (p *planner) boundsOf(x *expr.Expr, own expr.Slots) []*expr.Expr {
 	var bounds []*expr.Expr
 	if syntax := patternSyntaxes[x.Name]; syntax != 0 && known(x.Args[1], own) {
 		bounds = p.prefixBounds(x.Args[0], x.Args[1], syntax)
+		if pattern := x.Args[1]; bounds != nil && pattern.Kind == expr.Const && syntax.OnlyPrefix(pattern.Value.Bytes) {
+			bounds = []*expr.Expr{expr.Compared(x.Args[0], expr.Equal, text(string(syntax.Prefix(pattern.Value.Bytes))), expr.Order{})}
+		}
 	} else if x.Name == "texticlike" && types.IsCaseless(x.Args[0].Type) && x.Args[1].Kind == expr.Const {
 		bounds = foldedPrefixBounds(x.Args[0], x.Args[1].Value.Bytes)
 	} else if name := strings.Split(x.Name, "_"); len(name) == 3 && timeTypes[name[0]] != 0 && timeTypes[name[2]] != 0 && timeOps[name[1]] != 0 {

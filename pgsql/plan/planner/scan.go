@@ -75,7 +75,9 @@ type scan struct {
 
 func (s *scan) plan(p *planner, req request) *path {
 	defer func(outer *scan) { p.scanned = outer }(p.scanned)
-	p.scanned, req.quals = s, p.simplified(req.quals)
+	if p.scanned, req.quals = s, withoutNullTests(p.simplified(req.quals), s.neverNull); neverMet(req.quals) {
+		return p.nothing(len(req.order))
+	}
 	c := s.costing(p, req.quals)
 	best, restrictions := c.sequential(), p.restrictionsOf(req.quals, s.outputs)
 	if s.gone {
@@ -132,6 +134,7 @@ func (c *scanCosting) sequential() *path {
 		if gather := t.division.building(); gather != nil {
 			node.Morsel, node.Number, gather.Tables = &gather.Morsel, len(gather.Tables), append(gather.Tables, c.tree)
 		}
+		s.markDisabled(distribution.SeqScans)
 		if s.node = node; s.shown != nil {
 			s.shown.Parallel = node.Morsel != nil
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/plan/distribution"
@@ -26,7 +27,12 @@ type showing struct {
 	bound   map[tree.Expr]*expr.Expr // what each part of the tree was last bound to
 	columns map[expr.Slot]*tree.Var  // the slots that are columns of a table or a function in FROM
 	values  map[expr.Slot]*expr.Expr // the slots that are computed
+	words   map[expr.Slot]string     // the slots that are columns of a sub-query in an expression
 	steps   map[*explain.Node]*notes
+
+	subqueries  []fromSubquery
+	windowNames map[*tree.Window]string
+
 	left    int // how many more nodes the expression may have that is being written
 	windows int // how many windows have got a number for a name
 	entries int // how many tables, sub-queries and functions the statement has in FROM
@@ -35,7 +41,7 @@ type showing struct {
 func newShowing(e *Explaining) *showing {
 	return &showing{
 		Explaining: e, bound: map[tree.Expr]*expr.Expr{}, columns: map[expr.Slot]*tree.Var{}, values: map[expr.Slot]*expr.Expr{},
-		steps: map[*explain.Node]*notes{},
+		words: map[expr.Slot]string{}, steps: map[*explain.Node]*notes{}, windowNames: map[*tree.Window]string{},
 	}
 }
 
@@ -151,7 +157,9 @@ func (s *step) showCalls(f *functions) {
 		return
 	}
 	s.showScanOf(f.label)
-	if s.shown.Function = f.calls[0].name; s.p.Explain.Verbose {
+	if s.shown.Function = f.calls[0].name; f.jsonTable != nil {
+		s.showJSONTable(*f.jsonTable)
+	} else if s.p.Explain.Verbose {
 		for _, c := range f.calls {
 			if c.written != nil {
 				s.showKeys("Function Call", []sortKey{{x: c.written}})
@@ -244,6 +252,8 @@ func (s *step) showIndexConditions(quals []*expr.Expr, own expr.Slots) {
 		swapped := c.qual.Kind == expr.Compare && known(c.qual.Args[0], own) || c.qual.Kind == expr.Operator && known(c.qual.Args[1], own)
 		if r, ok := restrictionOf(c.qual, own); ok && c.qual.Kind != expr.Operator && r.operand.Type == types.BoolOID && r.fixes() && r.values[0].Kind == expr.Const && !r.values[0].Value.IsNull() {
 			list[i].x = infix(s.p.printable(r.operand, expr.Slots{}), "=", s.p.printable(r.values[0], expr.Slots{}))
+		} else if ok && c.qual.Kind == expr.Or {
+			list[i].x = s.p.listSearched(&r)
 		} else if isOp && swapped && len(op.Args) == 2 {
 			if name := cmp.Or(tree.Mirrored[op.Op.Name], commuted[op.Op.Name]); name != "" {
 				list[i].x = infix(op.Args[1], name, op.Args[0])
@@ -251,6 +261,15 @@ func (s *step) showIndexConditions(quals []*expr.Expr, own expr.Slots) {
 		}
 	}
 	s.addConditions("Index Cond", list)
+}
+
+// listSearched returns an OR of equalities as the list of values for which an index is searched.
+func (p *planner) listSearched(r *restriction) tree.Expr {
+	list := &tree.ArrayOp{Base: tree.TypedBool(-1), Op: &builtin.Operator{Name: "="}, Left: p.printable(r.operand, expr.Slots{})}
+	for _, value := range r.values {
+		list.List = append(list.List, p.printable(value, expr.Slots{}))
+	}
+	return simplest(list)
 }
 
 // showRechecks gives those conditions of the filter a line of their own for which a bitmap was made.
@@ -278,6 +297,8 @@ func (s *step) showKeys(title string, keys []sortKey) {
 		key := shownKey{x: s.p.printable(k.x, given)}
 		if collate, ok := key.x.(*tree.Collate); ok && !collate.Implicit {
 			key.x = words([]string{"", " COLLATE " + catalog.CollationMark(collate.Collation)}, collate.X)
+		} else if k.collation != 0 && title == "Sort Key" {
+			key.x = words([]string{"", " COLLATE " + catalog.CollationMark(k.collation)}, key.x)
 		}
 		if k.desc && title == "Sort Key" {
 			key.direction = " DESC"

@@ -60,6 +60,9 @@ func (p *planner) written(x *expr.Expr, given expr.Slots) tree.Expr {
 	}
 	from := p.showing.sources[x.Source-1]
 	y, constant := from.x.Copied(), true
+	if call, is := y.(*tree.WindowCall); is { // the copy has a window of its own
+		call.Win.Name = p.showing.windowNames[from.x.(*tree.WindowCall).Win]
+	}
 	for i := 0; y.Operand(i) != nil; i++ {
 		operand := y.Operand(i)
 		if !isLiteral(*operand) && i < len(from.operands) && from.operands[i] != nil {
@@ -68,7 +71,7 @@ func (p *planner) written(x *expr.Expr, given expr.Slots) tree.Expr {
 		_, is := (*operand).(*tree.Const)
 		constant = constant && (is || *operand == nil)
 	}
-	if constant && isImmutable(y) {
+	if constant && isImmutable(y) && x.Type != types.RecordOID {
 		if value := p.valueOf(x, y.Mod()); value != nil {
 			return value
 		}
@@ -113,7 +116,9 @@ func isImmutable(x tree.Expr) bool {
 		}
 		cast := types.CastLookup(from, to)
 		return !x.Run || from == to || cast != nil && (cast.Method != 'f' || function(cast.Func))
-	case *tree.Array, *tree.Bool, *tree.NullTest, *tree.BoolTest, *tree.Choice, *tree.Subscript:
+	case *tree.Template: // FORMAT JSON of a text is a cast
+		return x.OID == types.JSONOID && len(x.Args) == 1 && types.IsText(x.Args[0].Type()) && len(x.Words) == 2 && x.Words[0] == ""
+	case *tree.Array, *tree.Bool, *tree.NullTest, *tree.BoolTest, *tree.Choice, *tree.Subscript, *tree.Row:
 		return true
 	}
 	return false
@@ -132,6 +137,13 @@ func simplest(x tree.Expr) tree.Expr {
 				return word("CURRENT OF " + catalog.QuoteIdent(string(cursor.Val.Bytes)))
 			}
 		}
+		if x.Op.Name == "||" && x.OID == types.TextOID && !x.Op.Declared() { // PostgreSQL has put the casts of anytextcat in its place
+			for i, arg := range x.Args {
+				if !types.IsText(arg.Type()) && arg.Type() != types.UnknownOID {
+					x.Args[i] = &tree.Cast{Base: tree.Typed(types.TextOID, -1, -1), X: arg, Explicit: true}
+				}
+			}
+		}
 		if name := x.Op.Name; (name == "=" || name == "<>") && len(x.Args) == 2 && !x.Op.Declared() {
 			for side, arg := range x.Args {
 				if c, ok := arg.(*tree.Const); ok && c.OID == types.BoolOID && !c.Val.IsNull() {
@@ -141,6 +153,10 @@ func simplest(x tree.Expr) tree.Expr {
 					return negation(x.Args[1-side])
 				}
 			}
+		}
+	case *tree.Cast:
+		if x.OID == types.RecordOID || types.ElemOf(x.OID) == types.RecordOID { // an operator takes any row as it is
+			return x.X
 		}
 	case *tree.Aggregate:
 		if f := x.Folds; f != nil {
@@ -216,7 +232,7 @@ func (p *planner) assembled(x *expr.Expr, given expr.Slots) tree.Expr {
 	case expr.Column:
 		return p.writtenSlot(x.Slot, given)
 	case expr.Subquery:
-		return word(x.Query.(*subquery).reference())
+		return x.Query.(*subquery).reference(given)
 	case expr.Let:
 		p.showing.values[x.Slot] = x.Args[0]
 		return p.written(x.Args[1], given)
@@ -267,6 +283,8 @@ func (p *planner) assembled(x *expr.Expr, given expr.Slots) tree.Expr {
 func (p *planner) writtenSlot(slot expr.Slot, given expr.Slots) tree.Expr {
 	if column := p.showing.columns[slot]; column != nil {
 		return column
+	} else if text := p.showing.words[slot]; text != "" {
+		return word(text)
 	} else if p.showing.values[slot] == nil || p.showing.left < 0 {
 		return nil
 	}

@@ -17,7 +17,9 @@ import (
 func (s *showing) complete(top *explain.Node, columns []expr.Slot) {
 	liftInitPlans(top)
 	s.nameTables(top)
-	s.print(top, columns, true)
+	if s.print(top, columns, true); s.Detailed {
+		mergeSetOps(top)
+	}
 }
 
 // liftInitPlans moves the sub-queries that run once to the top of the plan or the sub-query that they are in, where PostgreSQL has them.
@@ -118,7 +120,7 @@ func (a aliases) take(name string) string {
 
 // lineOrder has the titles of the lines with expressions.
 var lineOrder = []string{
-	"Function Call", "Sort Key", "Presorted Key", "Group Key", "Hash Cond", "Merge Cond", "Index Cond", "Order By", "Recheck Cond", "Run Condition", "One-Time Filter",
+	"Function Call", "Table Function Call", "Sort Key", "Presorted Key", "Group Key", "Hash Cond", "Merge Cond", "Index Cond", "Order By", "Recheck Cond", "Run Condition", "One-Time Filter",
 	"Join Filter", "Conflict Filter", "Filter",
 }
 
@@ -126,13 +128,14 @@ var lineOrder = []string{
 // top of a plan its result.
 func (s *showing) print(n *explain.Node, wanted []expr.Slot, top bool) {
 	of := cmp.Or(s.steps[n], &notes{})
-	text := func(x tree.Expr) string {
-		return s.Show(x, func(r *tree.Entry) string { return s.qualifier(n, of, r) })
+	printed := func(x tree.Expr, qualified bool) string {
+		return s.Show(x, func(r *tree.Entry) string { return s.qualifier(n, of, r, qualified) })
 	}
+	text := func(x tree.Expr) string { return printed(x, s.Verbose || n.Type == "Subquery Scan") }
 	var outputs []string
 	for _, slot := range wanted {
 		if at := slices.IndexFunc(of.outputs, func(o output) bool { return o.slot == slot }); at >= 0 && !strings.HasSuffix(n.Type, "Append") {
-			if output := text(of.outputs[at].x); top || !slices.Contains(outputs, output) {
+			if output := printed(of.outputs[at].x, s.entries > 1); top || !slices.Contains(outputs, output) {
 				outputs = append(outputs, output)
 			}
 		}
@@ -175,14 +178,27 @@ func conjunction(list []shownCondition) tree.Expr {
 	return all
 }
 
-// qualifier returns what the columns of an entry are qualified with in the lines of a step, or "".
-func (s *showing) qualifier(n *explain.Node, of *notes, r *tree.Entry) string {
+// qualifier returns what the columns of an entry are qualified with in a line of a step, or "". In a line that is not qualified, only
+// the columns of other entries are, and only if the statement has several.
+func (s *showing) qualifier(n *explain.Node, of *notes, r *tree.Entry, qualified bool) string {
 	scans := of.label != nil && !of.whole && n.Operation == ""
 	switch own := scans && of.label.entry == r; {
-	case own && s.Verbose && s.entries > 1 && n.Alias != "":
+	case own && qualified && n.Alias != "":
 		return n.Alias
-	case own || !scans && s.entries <= 1:
+	case !qualified && (own || !scans && s.entries <= 1):
 		return ""
 	}
 	return r.Alias
+}
+
+// mergeSetOps shows a SetOp, the hash table that counts its rows and the Append of its two sides as the one operator that PostgreSQL 18 has.
+func mergeSetOps(n *explain.Node) {
+	if n.Type == "SetOp" && n.Plans[0].Type == "HashAggregate" && n.Plans[0].SubPlans == nil {
+		if sides := n.Plans[0].Plans[0]; sides.Type == "Append" && len(sides.Plans) == 2 && sides.SubPlans == nil {
+			n.Type, n.Disabled, n.Plans = "HashSetOp", n.Plans[0].Disabled, sides.Plans
+		}
+	}
+	for _, below := range slices.Concat(n.Plans, n.SubPlans) {
+		mergeSetOps(below)
+	}
 }

@@ -23,13 +23,16 @@ type windowText struct {
 
 // showWindow notes the definition of a window. Its calls may have several frames, of which the line has the first.
 func (s *step) showWindow(w *window, calls []*windowCall) {
-	if s.shown == nil || !s.p.Explain.Windows {
+	if s.shown == nil || !s.p.Explain.Detailed {
 		return
 	}
 	name := w.name
 	if name == "" {
 		s.p.showing.windows++
 		name = "w" + strconv.Itoa(s.p.showing.windows)
+	}
+	for _, c := range calls {
+		s.p.showing.windowNames[c.over] = name
 	}
 	t := windowText{step: s, texts: []string{catalog.QuoteIdent(name) + " AS ("}}
 	t.keys("PARTITION BY ", w.partition)

@@ -26,10 +26,10 @@ func newSorted(input relation, keys []sortKey) relation {
 
 func (r *sorted) plan(p *planner, req request) *path {
 	volatile, quals := split(req.quals, (*expr.Expr).Volatile)
-	own := request{quals: quals, order: r.keys, repeated: req.repeated}
-	follows := commonKeys(req.order, r.keys)
+	own := request{quals: quals, order: varyingKeys(r.keys, r.input, quals), repeated: req.repeated}
+	follows := max(commonKeys(req.order, r.keys), commonKeys(req.order, own.order))
 	if volatile == nil && follows == len(req.order) {
-		own.rows, own.bound, own.order = req.rows, req.bound, underLimit(r.keys, req)
+		own.rows, own.bound, own.order = req.rows, req.bound, underLimit(own.order, req)
 	}
 	t := *p.ordered(r.input, own)
 	t.sorted = follows
@@ -74,6 +74,9 @@ func (p *planner) sortedFor(in *path, req request) *path {
 		s.node = &exec.Sort{
 			Input: s.input(input), Sorting: rowstore.NewSorting(storeKeys(req.order), need.Intersect(input.writes)),
 			Presorted: groupKeys(req.order[:in.sorted]), Bound: req.bound, Counters: s.counters(),
+		}
+		if in.sorted == 0 {
+			s.markDisabled(distribution.Sorts)
 		}
 		s.showKeys("Sort Key", req.order)
 		s.showKeys("Presorted Key", req.order[:in.sorted])
@@ -155,15 +158,25 @@ type distinctOn struct {
 const rowsPerKey = 10
 
 func (r *distinctOn) plan(p *planner, req request) *path {
+	passes := onlyReads(r.keys, r)
+	if quals, rest := split(req.quals, passes); !r.volatile && len(varyingKeys(r.keys, r.input, quals)) == 0 {
+		below := request{quals: quals, rows: 1, repeated: req.repeated}
+		return p.filtered(p.firstRow(p.gathered(p.best(r.input, below), below), len(req.order)), rest, r.outputs)
+	}
 	req.rows, req.bound = req.rows*rowsPerKey, expr.Discard
-	return p.passDown(r, r.input, req, onlyReads(r.keys, r), func(in *path) *path { return p.unique(in, r.keys) })
+	return p.passDown(r, r.input, req, passes, func(in *path) *path { return p.unique(in, r.keys, false) })
 }
 
-func (p *planner) unique(in *path, keys []sortKey) *path {
+// unique gives the first of each run of rows that agree in some keys. For GROUP BY, EXPLAIN calls it Group.
+func (p *planner) unique(in *path, keys []sortKey, groups bool) *path {
 	t := &path{rows: p.groups(expressionsOf(keys), in.rows), startup: in.startup, total: in.total + in.rows*compareCost, sorted: in.sorted}
 	t.build = func(need expr.Slots) *step {
 		s := p.newStep("Unique", t)
 		s.node = &exec.Unique{Input: s.input(in.build(need.Union(slotsOfKeys(keys)))), Keys: groupKeys(keys)}
+		if groups && s.shown != nil {
+			s.shown.Type = "Group"
+			s.showKeys("Group Key", keys)
+		}
 		return s
 	}
 	return t

@@ -1,11 +1,13 @@
 package planner
 
 import (
+	"math"
 	"slices"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
 
@@ -15,7 +17,7 @@ import (
 type oneRow struct{ properties }
 
 func (*oneRow) plan(p *planner, req request) *path {
-	t := &path{rows: 1, total: operatorCost, sorted: len(req.order)}
+	t := &path{rows: 1, total: operatorCost, sorted: len(req.order), single: true}
 	t.build = func(expr.Slots) *step {
 		s := p.newStep("Result", t)
 		s.node = &exec.Result{}
@@ -59,8 +61,9 @@ type functions struct {
 	calls        []setCall
 	ordinality   expr.Slot
 	alias        string
-	label        *label // nil unless the plan is explained and they are in FROM
-	declared     bool   // the schema has one of them
+	label        *label          // nil unless the plan is explained and they are in FROM
+	jsonTable    *tree.JSONTable // for which the only function stands, if the plan is explained; else nil
+	declared     bool            // the schema has one of them
 	inSelectList bool
 	counter      expr.Slot // of the body that they are in, or Discard
 }
@@ -84,8 +87,8 @@ func (p *planner) rowsOfCall(c *setCall) float64 {
 	switch {
 	case c.routine == nil:
 		return 1
-	case c.name == "generate_series" && len(c.args) == 2 && types.IsInteger(c.args[0].Type):
-		count = func(v []types.Value) float64 { return float64(v[1].Int64()) - float64(v[0].Int64()) + 1 }
+	case c.name == "generate_series" && len(c.args) >= 2:
+		count = func(v []types.Value) float64 { return seriesLength(c.args[0].Type, v) }
 	case c.name == "unnest" && len(c.args) > 0 && types.ElemOf(c.args[0].Type) != 0:
 		count = func(v []types.Value) float64 { return float64(expr.ElementCount(v[0])) }
 	default:
@@ -96,7 +99,37 @@ func (p *planner) rowsOfCall(c *setCall) float64 {
 	} else if c.name == "unnest" {
 		return unknownValues
 	}
-	return setRows
+	return seriesRows
+}
+
+// seriesRows is how many rows generate_series is taken to give where its arguments do not tell. It is PostgreSQL's number.
+const seriesRows = 1000
+
+// seriesLength estimates how many values of a type generate_series gives for some arguments.
+func seriesLength(oid types.OID, args []types.Value) float64 {
+	if slices.ContainsFunc(args, types.Value.IsNull) {
+		return 0
+	}
+	const dayMicros, monthDays = 86_400e6, 30
+	numbers := [3]float64{2: 1} // the first value, the last one, and the step
+	for i, v := range args[:min(len(args), len(numbers))] {
+		switch isTime := oid == types.TimestampOID || oid == types.TimestamptzOID; {
+		case oid == types.NumericOID:
+			numbers[i] = types.NumericOf(v).Float64()
+		case isTime && i == 2:
+			step := types.IntervalOf(v)
+			numbers[i] = (float64(step.Months)*monthDays+float64(step.Days))*dayMicros + float64(step.Micros)
+		case isTime && (v.Int64() == types.TimestampMinusInfinity || v.Int64() == types.TimestampInfinity):
+			return seriesRows
+		default:
+			numbers[i] = float64(v.Int64())
+		}
+	}
+	steps := (numbers[1] - numbers[0]) / numbers[2]
+	if math.IsNaN(steps) || math.IsInf(steps, 0) {
+		return seriesRows
+	}
+	return min(math.Floor(steps)+1, rowsMax)
 }
 
 func (f *functions) plan(p *planner, req request) *path {

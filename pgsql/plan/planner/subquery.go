@@ -1,8 +1,6 @@
 package planner
 
 import (
-	"strconv"
-
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
 )
@@ -17,6 +15,11 @@ type subquery struct {
 	paths [2]*path   // for one run, and for many
 	// number is its place among the plan's, from 1. It is 0 until it is built.
 	number int
+
+	// For EXPLAIN of ANY or ALL: the comparison as it was written, and the slots that stand in it for the columns.
+	written *expr.Expr
+	fields  []expr.Slot
+	all     bool
 }
 
 // Reads implements expr.Query.
@@ -46,7 +49,7 @@ func (q *subquery) path(repeated bool) *path {
 	}
 	defer func(outer *scan) { q.p.scanned = outer }(q.p.scanned)
 	q.p.scanned = nil
-	if q.paths[at] = q.p.gathered(q.p.best(q.rows, req), req); q.kind == exec.Any && q.p.settled(q.rows.props().outer) {
+	if q.paths[at] = q.p.gathered(q.p.best(q.rows, req), req); q.kind == exec.Any && q.p.settled(q.rows.props().outer) && !isConstantRow(q.rows) {
 		q.paths[at] = q.p.materialized(q.paths[at])
 	}
 	return q.paths[at]
@@ -100,23 +103,8 @@ func (q *subquery) Number() int {
 	plan.Input, plan.Dependence = s.finish(), s.dependence()
 	p.query.SubPlans = append(p.query.SubPlans, plan)
 	if q.number = len(p.query.SubPlans); s.shown != nil {
-		if s.shown.Number = q.number; q.Reads().Empty() && q.kind != exec.HashedAny {
-			s.showSubPlan("InitPlan", "InitPlan "+strconv.Itoa(q.number)+" (returns "+q.reference()+")", need.List())
-		} else {
-			s.showSubPlan("SubPlan", "SubPlan "+strconv.Itoa(q.number), need.List())
-		}
+		q.showAs(s, need.List())
 		p.subPlans = append(p.subPlans, s.shown)
 	}
 	return q.number - 1
-}
-
-// reference is how EXPLAIN prints the sub-query in an expression.
-func (q *subquery) reference() string {
-	switch {
-	case q.kind == exec.HashedAny:
-		return "(hashed SubPlan " + strconv.Itoa(q.number) + ")"
-	case q.Reads().Empty():
-		return "$" + strconv.Itoa(q.number-1)
-	}
-	return "(SubPlan " + strconv.Itoa(q.number) + ")"
 }

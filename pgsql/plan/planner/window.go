@@ -6,6 +6,7 @@ import (
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
 )
 
 // window computes the window functions that have the same partitions and order. Its keys are columns of its input.
@@ -19,7 +20,8 @@ type window struct {
 
 // windowCall is the call of a window function.
 type windowCall struct {
-	name string // "" for an aggregate
+	name string       // "" for an aggregate
+	over *tree.Window // as it is written
 	exec.AggregateFunction
 	result  *expr.Expr
 	filter  *expr.Expr // or nil
@@ -38,7 +40,7 @@ func (w *window) plan(p *planner, req request) *path {
 	while, rest := w.runCondition(rest)
 	req.order = withComputedDistance(req.order, w.input)
 	follows := commonKeys(req.order, keys)
-	if while != nil && len(w.partition) == 0 {
+	if while != nil && len(w.partition) == 0 && len(w.order) > 0 {
 		below.rows = max(p.countOf(while.Args[1], rowsMax), 1)
 	} else if tested == 0 && follows == len(req.order) && !slices.ContainsFunc(w.calls, func(c *windowCall) bool { return !c.ranks() }) {
 		below.rows, below.order = req.rows, underLimit(keys, request{order: req.order})
@@ -61,17 +63,30 @@ func (c *windowCall) ranks() bool {
 	return c.name == "row_number" || c.name == "rank" || c.name == "dense_rank"
 }
 
-// grows tells whether the result never falls within a partition. That is so for ranks, and for a count from the first row on.
+// grows tells whether the result never falls within a partition. That is so for ranks and tiles, and for a count from the first row on.
+// Such a count may leave out the row itself if it counts all other rows.
 func (c *windowCall) grows() bool {
 	counts := c.name == "" && c.Routine == nil && c.Extreme == 0
-	return c.ranks() || counts && !c.volatile() && c.frame.Bounds[0] == ast.UnboundedPreceding && c.frame.Exclude == ast.ExcludeNoOthers
+	allRows := c.args == nil && c.filter == nil && c.frame.Bounds[1] != ast.UnboundedFollowing && c.frame.Bounds[1] != ast.OffsetFollowing &&
+		(c.frame.Mode == ast.FrameRows || c.frame.Bounds[1] == ast.CurrentRow)
+	return c.ranks() || !c.volatile() && (c.name == "ntile" || counts && c.frame.Bounds[0] == ast.UnboundedPreceding &&
+		(c.frame.Exclude == ast.ExcludeNoOthers || c.frame.Exclude == ast.ExcludeCurrentRow && allRows))
 }
 
-// runCondition returns an upper bound that one of some conditions puts on a result that grows, or nil. No row after one that fails
-// it is wanted. rest are the conditions that the other rows still have to meet.
+// stays tells whether the call is a count of the whole partition, which all rows of a window without an order are.
+func (c *windowCall) stays(w *window) bool {
+	counts := c.name == "" && c.Routine == nil && c.Extreme == 0
+	return counts && !c.volatile() && w.order == nil && c.frame.Mode == ast.FrameRange && c.frame.Exclude == ast.ExcludeNoOthers
+}
+
+// runCondition returns an upper bound that one of some conditions puts on a result that grows, a comparison of one that stays, or nil.
+// No row after one that fails it is wanted. rest are the conditions that the other rows still have to meet.
 func (w *window) runCondition(quals []*expr.Expr) (while *expr.Expr, rest []*expr.Expr) {
 	for i, x := range quals {
 		r, ok := comparisonOf(x, w.outputs)
+		if ok && slices.ContainsFunc(w.calls, func(c *windowCall) bool { return c.stays(w) && expr.Same(c.result, r.operand) }) {
+			return x, slices.Concat(quals[:i], quals[i+1:])
+		}
 		if !ok || r.op&expr.Greater != 0 || !slices.ContainsFunc(w.calls, func(c *windowCall) bool { return c.grows() && expr.Same(c.result, r.operand) }) {
 			continue
 		}
@@ -96,6 +111,7 @@ func (w *window) build(s *step, in *path, while *expr.Expr, need expr.Slots) *st
 	}
 	input := in.build(need.Union(read).Union(slotsOfKeys(w.partition)).Union(slotsOfKeys(w.order)))
 	node := &exec.WindowAgg{Input: s.input(input), Partition: groupKeys(w.partition), Order: groupKeys(w.order), Slots: input.kept(read)}
+	node.Counters = s.counters()
 	node.ArgumentSlots, node.Slots = len(node.Slots), append(node.Slots, input.kept(need.Without(read))...)
 	for _, c := range calls {
 		call := exec.WindowCall{

@@ -23,6 +23,21 @@ type JSONTable struct {
 	Raises   bool // ERROR ON ERROR
 }
 
+// JSONTableCall stands for a JSON_TABLE in the text of a plan.
+type JSONTableCall struct {
+	Base
+	Table JSONTable
+}
+
+// Operand implements Expr: the node is only printed, as a whole.
+func (*JSONTableCall) Operand(int) *Expr { return nil }
+
+// Copied implements Expr.
+func (x *JSONTableCall) Copied() Expr { return new(*x) }
+
+// Same implements Expr.
+func (x *JSONTableCall) Same(other Expr) bool { return other == x }
+
 // JSONScan is a path of JSON_TABLE, with the columns of its rows.
 type JSONScan struct {
 	Path, Name string
