@@ -33,6 +33,7 @@ func TestEffects(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			g, cluster := &generator{random: rand.New(rand.NewPCG(uint64(seed), 1))}, sqltest.Start(t, 2)
 			theirs, ours := listenTo(t, oracle), listenTo(t, cluster.Nodes[0].Config())
+			cluster.Nodes[1].Query("SELECT") // a query waits until the node has the new database, and a login only for a second
 			replica := (&run{t: t}).connect(cluster.Nodes[1].Config(), "effects")
 			schema := g.effectSchema()
 			for _, definition := range schema {
