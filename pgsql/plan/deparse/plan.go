@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan/explain"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
@@ -72,9 +71,17 @@ func (p *deparser) planned(x tree.Expr) bool {
 	return true
 }
 
+// QuoteAlias writes the name of an item of FROM in a plan. That of JSON_TABLE is a key word in the versions of PostgreSQL that have the function.
+func QuoteAlias(name string) string {
+	if name == "json_table" {
+		return `"json_table"`
+	}
+	return catalog.QuoteIdent(name)
+}
+
 func (p *deparser) plannedColumn(r *tree.Entry, name string) {
 	if table := p.plan.Qualifier(r); table != "" {
-		p.s(explain.QuoteAlias(table), ".")
+		p.s(QuoteAlias(table), ".")
 	}
 	p.s(catalog.QuoteIdent(name))
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/deparse"
 )
 
 // Fields are named values in an order: texts, numbers, Fields and []Fields.
@@ -230,18 +231,10 @@ func (n *Node) target() string {
 	} else if n.Schema != "" {
 		text += catalog.QuoteIdent(n.Schema) + "."
 	}
-	if text += QuoteAlias(on); n.Alias != on && n.Alias != "" {
-		text += " " + QuoteAlias(n.Alias)
+	if text += deparse.QuoteAlias(on); n.Alias != on && n.Alias != "" {
+		text += " " + deparse.QuoteAlias(n.Alias)
 	}
 	return text
-}
-
-// QuoteAlias writes the name of an item of FROM. That of JSON_TABLE is a key word in the versions of PostgreSQL that have the function.
-func QuoteAlias(name string) string {
-	if name == "json_table" {
-		return `"json_table"`
-	}
-	return catalog.QuoteIdent(name)
 }
 
 // details returns the lines of a node that are known without a run.
