@@ -18,7 +18,7 @@ const portMin, portMax = 20000, 32000
 // packages run at once, and their clients take ports, too.
 func freeAddr(t testing.TB) string {
 	t.Helper()
-	dir := filepath.Join(os.TempDir(), "polyreme-test-ports")
+	const dir = "/tmp/polyreme-test-ports" // not under TMPDIR, which differs between the targets of make
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		t.Fatal(err)
 	}
