@@ -10,7 +10,7 @@ import (
 // OverlapsSQL is SQLite's SQL for && of two periods of a type, which is a range or a multirange.
 func OverlapsSQL(period types.OID, a, b string) string {
 	name := "range_overlaps"
-	if _, multirange := types.RangeKin(period); period == multirange {
+	if types.IsMultirange(period) {
 		name = "multirange_overlaps_multirange"
 	}
 	return builtin.Expand(builtin.Functions(name)[0].SQL, []string{a, b}, []types.OID{period, period}, types.BoolOID)

@@ -48,6 +48,9 @@ func rangeTypeOf(oid OID) *rangeType {
 	return builtinRange(func(t *rangeType) bool { return t.oid == oid || t.multi == oid })
 }
 
+// IsMultirange tells whether a type is that of a multirange.
+func IsMultirange(oid OID) bool { return oid != 0 && rangeTypeOf(oid).multi == oid }
+
 // RangeKin returns the types of the ranges and the multiranges that one of them belongs to, else 0.
 func RangeKin(oid OID) (ranges, multiranges OID) {
 	t := rangeTypeOf(oid)

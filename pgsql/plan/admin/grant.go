@@ -126,7 +126,7 @@ func (p Planner) object(kind ast.ObjectType, names []string) *catalog.Object {
 	case o == nil:
 		code := map[ast.ObjectType]string{ast.ObjectSchema: pgerr.InvalidSchemaName, ast.ObjectDatabase: pgerr.InvalidCatalogName}[kind]
 		p.failf(-1, cmp.Or(code, pgerr.UndefinedObject), "%s \"%s\" does not exist", strings.TrimPrefix(grantable[kind].word, "foreign "), strings.Join(names, "."))
-	case o.Kind == acl.Type && p.ddl.TypeOID(names) != o.OID && isMultirange(types.OID(p.ddl.TypeOID(names))):
+	case o.Kind == acl.Type && p.ddl.TypeOID(names) != o.OID && types.IsMultirange(types.OID(p.ddl.TypeOID(names))):
 		p.fail(-1, pgerr.New(invalidGrant, "cannot set privileges of multirange types").WithHint("Set the privileges of the range type instead."))
 	case o.Kind == acl.Type && p.ddl.TypeOID(names) != o.OID:
 		p.fail(-1, pgerr.New(invalidGrant, "cannot set privileges of array types").WithHint("Set the privileges of the element type instead."))
@@ -136,11 +136,6 @@ func (p Planner) object(kind ast.ObjectType, names []string) *catalog.Object {
 		p.failf(-1, pgerr.WrongObjectType, "language \"%s\" is not trusted", o.Name)
 	}
 	return o
-}
-
-func isMultirange(oid types.OID) bool {
-	_, multiranges := types.RangeKin(oid)
-	return oid == multiranges
 }
 
 func (g granting) onAllIn(schema uint32) {
