@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/plan/distribution"
 	queryplanner "polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/types"
 )
 
 // planQuery has the executor run a query. The plan waits for Options.Facts, unless no facts could change it.
@@ -60,12 +59,8 @@ func mayHaveCommonKeys(x tree.Expr) bool {
 
 // mayHaveConstantRange tells whether x asks if a value is in a range that only parameters and constants make.
 func mayHaveConstantRange(x tree.Expr) bool {
-	op, ok := x.(*tree.Op)
-	if !ok || len(op.Args) != 2 {
-		return false
-	}
-	at := slices.Index([]string{"@>", "<@"}, op.Op.Name)
-	return at >= 0 && types.RangeElem(op.Args[at].Type()) == op.Args[1-at].Type() && !tree.ContainsVar(op.Args[at])
+	_, within := queryplanner.Containment(x)
+	return within != nil && !tree.ContainsVar(within)
 }
 
 // hasOnePlan tells whether no facts can make a better plan of a query: it finds one row by a key, or reads no table that is ever analyzed.

@@ -1,8 +1,6 @@
 package planner
 
 import (
-	"slices"
-
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/parse/ast"
@@ -55,15 +53,25 @@ func isFixed(x tree.Expr) bool {
 	})
 }
 
+// Containment returns the operands of "value <@ range" or "range @> value", if the value can be compared with the bounds. Otherwise they are nil.
+func Containment(x tree.Expr) (value, within tree.Expr) {
+	op, ok := x.(*tree.Op)
+	if !ok || len(op.Args) != 2 || op.Op.Declared() || op.Op.Name != "@>" && op.Op.Name != "<@" {
+		return nil, nil
+	} else if value, within = op.Args[0], op.Args[1]; op.Op.Name == "@>" {
+		value, within = within, value
+	}
+	if of := within.Type(); types.RangeTypeOf(of) != of || types.RangeElem(of) != value.Type() || !types.BoundsAreNumbers(value.Type()) {
+		return nil, nil
+	}
+	return value, within
+}
+
 // bindContainment binds "x <@ range" and "range @> x" as comparisons with the bounds of a constant range, or returns nil. As since
 // PostgreSQL 17, no value is in an empty range and each is in one without bounds, NULL included.
 func (p *planner) bindContainment(x *tree.Op) *expr.Expr {
-	at := slices.Index([]string{"@>", "<@"}, x.Op.Name)
-	if !p.ComparesBounds || at < 0 || len(x.Args) != 2 || x.Op.Declared() {
-		return nil
-	}
-	ranges, oid := x.Args[at], x.Args[1-at].Type()
-	if types.RangeTypeOf(ranges.Type()) != ranges.Type() || types.RangeElem(ranges.Type()) != oid || !types.BoundsAreNumbers(oid) || !isFixed(ranges) || tree.Contains(x.Args[1-at], isSubLink) {
+	value, ranges := Containment(x)
+	if !p.ComparesBounds || ranges == nil || !isFixed(ranges) || tree.Contains(value, isSubLink) {
 		return nil
 	}
 	compute := valuesOf([]*expr.Expr{p.bind(ranges)})
@@ -80,7 +88,7 @@ func (p *planner) bindContainment(x *tree.Op) *expr.Expr {
 	} else if r.Lower.Value != nil && r.Upper.Value != nil && tree.IsVolatile(x) {
 		return nil
 	}
-	element := p.bind(x.Args[1-at])
+	element := p.bind(value)
 	var tests []*expr.Expr
 	for side, bound := range []types.Bound{r.Lower, r.Upper} {
 		op := []expr.Comparison{expr.Greater, expr.Less}[side]
@@ -88,7 +96,7 @@ func (p *planner) bindContainment(x *tree.Op) *expr.Expr {
 			op |= expr.Equal
 		}
 		if bound.Value != nil {
-			tests = append(tests, expr.Compared(element, op, expr.Constant(types.BoundValue(element.Type, bound.Value), element.Type), p.orderOf(x.Args[1-at])))
+			tests = append(tests, expr.Compared(element, op, expr.Constant(types.BoundValue(element.Type, bound.Value), element.Type), p.orderOf(value)))
 		}
 	}
 	return expr.All(tests...)

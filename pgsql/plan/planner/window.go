@@ -63,20 +63,21 @@ func (c *windowCall) ranks() bool {
 	return c.name == "row_number" || c.name == "rank" || c.name == "dense_rank"
 }
 
+// counts tells whether the call is one of count.
+func (c *windowCall) counts() bool { return c.name == "" && c.Routine == nil && c.Extreme == 0 }
+
 // grows tells whether the result never falls within a partition. That is so for ranks and tiles, and for a count from the first row on.
 // Such a count may leave out the row itself if it counts all other rows.
 func (c *windowCall) grows() bool {
-	counts := c.name == "" && c.Routine == nil && c.Extreme == 0
 	allRows := c.args == nil && c.filter == nil && c.frame.Bounds[1] != ast.UnboundedFollowing && c.frame.Bounds[1] != ast.OffsetFollowing &&
 		(c.frame.Mode == ast.FrameRows || c.frame.Bounds[1] == ast.CurrentRow)
-	return c.ranks() || !c.volatile() && (c.name == "ntile" || counts && c.frame.Bounds[0] == ast.UnboundedPreceding &&
+	return c.ranks() || !c.volatile() && (c.name == "ntile" || c.counts() && c.frame.Bounds[0] == ast.UnboundedPreceding &&
 		(c.frame.Exclude == ast.ExcludeNoOthers || c.frame.Exclude == ast.ExcludeCurrentRow && allRows))
 }
 
 // stays tells whether the call is a count of the whole partition, which all rows of a window without an order are.
 func (c *windowCall) stays(w *window) bool {
-	counts := c.name == "" && c.Routine == nil && c.Extreme == 0
-	return counts && !c.volatile() && w.order == nil && c.frame.Mode == ast.FrameRange && c.frame.Exclude == ast.ExcludeNoOthers
+	return c.counts() && !c.volatile() && w.order == nil && c.frame.Mode == ast.FrameRange && c.frame.Exclude == ast.ExcludeNoOthers
 }
 
 // runCondition returns an upper bound that one of some conditions puts on a result that grows, a comparison of one that stays, or nil.
