@@ -87,7 +87,9 @@ func (m Modifier) generatedValue(s *Scope, r *tree.Entry, c *catalog.Column, val
 	}
 	x := m.Assign(m.catalogExprIn(s, c.Default, InGenerated), c, -1)
 	return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
-		if v, ok := y.(*tree.Var); ok && v.Entry == r {
+		if v, ok := y.(*tree.Var); ok && v.Entry == r && r.Columns[v.Col].IsTableOID() {
+			return tree.NewInt(int64(r.Relation.OID), types.OidOID)
+		} else if ok && v.Entry == r {
 			value := values(r.Columns[v.Col].Num)
 			if tree.IsVolatile(value) { // it would be computed a second time
 				m.NeedsExecutor = true

@@ -364,7 +364,10 @@ func (a *Analyzer) systemColumn(s *Scope, r *tree.Entry, name string, pos int) t
 	r.Access.Need(acl.Select, catalog.SystemColumnNum(name))
 	switch name {
 	case "tableoid":
-		return tree.TableOID(r, pos)
+		if !r.Relation.Stored() || r.Relation.System {
+			return tree.TableOID(r, pos)
+		}
+		return tree.TableOIDVar(r, pos)
 	case "xmin", "xmax", "cmin", "cmax":
 		if r.Relation.System {
 			oid := types.XidOID

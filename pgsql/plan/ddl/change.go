@@ -88,7 +88,7 @@ func (d *Planner) deparse(x tree.Expr) string {
 func usedColumns(r *catalog.Relation, x tree.Expr) []int16 {
 	var nums []int16
 	tree.Walk(x, func(x tree.Expr) bool {
-		if v, ok := x.(*tree.Var); ok && v.Entry.Relation == r {
+		if v, ok := x.(*tree.Var); ok && v.Entry.Relation == r && !v.Entry.Columns[v.Col].IsTableOID() {
 			nums = append(nums, v.Entry.Columns[v.Col].Num)
 		}
 		return true

@@ -35,19 +35,21 @@ func (p *deparser) variable(x *tree.Var) {
 	switch {
 	case x.Entry.Columns[x.Col].Spread && len(x.Entry.Columns) == 1:
 		p.s(catalog.QuoteIdent(it.alias), ".*")
+	case x.Entry.Columns[x.Col].IsTableOID():
+		p.column(it, tree.TableOIDColumn)
 	case !ok || at >= len(it.known):
 		p.hiddenField(x)
 	default:
-		p.column(it, at)
+		p.column(it, it.known[at].name)
 	}
 }
 
-// column writes a known column of an item of FROM.
-func (p *deparser) column(it *itemNames, at int) {
+// column writes a column of an item of FROM.
+func (p *deparser) column(it *itemNames, name string) {
 	if !p.query.bare {
 		p.s(catalog.QuoteIdent(it.alias), ".")
 	}
-	p.s(catalog.QuoteIdent(it.known[at].name))
+	p.s(catalog.QuoteIdent(name))
 }
 
 // hiddenField writes a hidden column of a sub-query as the field of the row that it has been taken from.

@@ -180,7 +180,7 @@ func (p *deparser) rare(x tree.Expr) {
 			if p.query == nil || p.query.names[r] == nil || at >= len(p.query.names[r].known) {
 				p.unknown()
 			}
-			p.column(p.query.names[r], at)
+			p.column(p.query.names[r], p.query.names[r].known[at].name)
 			break
 		}
 		_, element := x.X.(*tree.Subscript)

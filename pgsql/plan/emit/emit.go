@@ -230,6 +230,10 @@ func (e *emitter) column(r *tree.Entry, col int) {
 		e.expr(virtual())
 		return
 	}
+	if r.Columns[col].IsTableOID() { // SQLite runs statements over one table only
+		e.value(types.IntValue(int64(r.Relation.OID)))
+		return
+	}
 	if r.Columns[col].Hidden && r.Columns[col].Physical == tree.FoundColumn {
 		e.s("pg_row_updated(")
 		e.expr(tree.RowIDOf(r))

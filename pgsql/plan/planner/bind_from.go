@@ -137,7 +137,7 @@ func (p *planner) bindTable(r *tree.Entry) (rows relation) {
 			slots[i] = e.rowid
 		case c.Hidden && c.Physical == storage.RowID:
 			e.rowid = slots[i]
-		case c.Hidden && c.Physical == tree.TableOIDColumn:
+		case c.IsTableOID():
 			e.tableOID = slots[i]
 		}
 	}

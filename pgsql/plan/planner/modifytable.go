@@ -196,7 +196,7 @@ func (p *planner) bindWritten(r *tree.Entry, columns []*catalog.Column) exec.Row
 	row.Columns, _ = p.newColumns(len(columns), func(i int) types.OID { return columns[i].Type })
 	p.bindEntry(r, &binding{columns: make([]*expr.Expr, len(r.Columns)), make: func(i int) *expr.Expr {
 		switch c := &r.Columns[i]; {
-		case c.Hidden && c.Physical == tree.TableOIDColumn:
+		case c.IsTableOID():
 			return expr.ColumnAt(row.Table, c.OID)
 		case c.Hidden && c.Physical == tree.FoundColumn:
 			return expr.ColumnAt(row.Found, c.OID)

@@ -34,14 +34,22 @@ func Presence(r *Entry, pos int) Expr {
 	return &Var{Base: Typed(types.Int8OID, -1, pos), Entry: r, Col: len(r.Columns) - 1}
 }
 
-// TableOIDColumn is the column of an entry with descendants that tells the table of a row.
+// TableOIDColumn is the hidden column of an entry that tells the table of a row.
 const TableOIDColumn = "tableoid"
 
-// TableOID is the system column of that name.
+// IsTableOID tells whether the column is TableOIDColumn.
+func (c *Column) IsTableOID() bool { return c.Hidden && c.Physical == TableOIDColumn }
+
+// TableOID is the table of a row that the entry has. That is a constant unless the table has descendants.
 func TableOID(r *Entry, pos int) Expr {
 	if r.Family == nil && !r.Absent {
 		return &Const{Base: Typed(types.OidOID, -1, pos), Val: types.IntValue(int64(r.Relation.OID))}
 	}
+	return TableOIDVar(r, pos)
+}
+
+// TableOIDVar is the system column tableoid as a statement names it. An outer join can make it NULL, and a definition keeps its name.
+func TableOIDVar(r *Entry, pos int) Expr {
 	at := slices.IndexFunc(r.Columns, func(c Column) bool { return c.Physical == TableOIDColumn })
 	if at < 0 {
 		at = len(r.Columns)
@@ -58,6 +66,8 @@ func Given(x Expr, r *Entry, column func(i int) Expr) Expr {
 			return nil
 		case r.Columns[v.Col].Presence:
 			return NewInt(1, types.Int8OID)
+		case r.Columns[v.Col].IsTableOID() && r.Family == nil:
+			return TableOID(r, v.Pos)
 		case IsVirtual(v):
 			return Given(Expanded(v), r, column)
 		default:

@@ -1,0 +1,35 @@
+-- tableoid is a column: children and copies of a table have their own, and an outer join makes it NULL.
+CREATE TABLE p (a int, CONSTRAINT not_p2 CHECK (tableoid::regclass::text <> 'p2')) PARTITION BY LIST (a);
+CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1);
+CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2);
+INSERT INTO p VALUES (1);
+INSERT INTO p VALUES (2);
+INSERT INTO p2 VALUES (2);
+UPDATE p SET a = 2;
+CREATE TABLE h (a int PRIMARY KEY, o oid GENERATED ALWAYS AS (tableoid) STORED, CONSTRAINT known CHECK (tableoid > 0));
+CREATE TABLE h1 () INHERITS (h);
+CREATE TABLE h2 (LIKE h INCLUDING ALL);
+INSERT INTO h VALUES (1);
+INSERT INTO h1 VALUES (2);
+INSERT INTO h2 VALUES (3) RETURNING tableoid::regclass;
+INSERT INTO h2 SELECT 4;
+UPDATE h SET a = a + 10;
+UPDATE h2 SET a = 5 WHERE a = 4 AND tableoid > 0 RETURNING tableoid::regclass;
+INSERT INTO h2 VALUES (5) ON CONFLICT (a) DO UPDATE SET a = 6 WHERE h2.tableoid > 0 RETURNING tableoid::regclass;
+SELECT a, o::regclass FROM h UNION ALL SELECT a, o::regclass FROM h2 ORDER BY 1;
+ALTER TABLE h RENAME a TO b;
+ALTER TABLE h ADD COLUMN own bool GENERATED ALWAYS AS (tableoid <> 0) STORED;
+ALTER TABLE h ALTER b TYPE bigint;
+\d h1
+CREATE VIEW of_one AS SELECT tableoid, a FROM h2 WHERE h2.tableoid > 0;
+CREATE VIEW of_family AS SELECT tableoid, b FROM h WHERE tableoid > 0;
+SELECT pg_get_viewdef('of_one'), pg_get_viewdef('of_family');
+CREATE POLICY some_rows ON h2 USING (tableoid > 0);
+SELECT qual FROM pg_policies;
+SELECT n, h2.tableoid::regclass FROM generate_series(2, 3) n LEFT JOIN h2 ON a = n ORDER BY 1;
+SELECT tableoid::regclass FROM h2 GROUP BY o;
+SELECT tableoid::regclass, count(*) FROM h2 GROUP BY tableoid;
+SELECT tableoid::regclass, a FROM h2 GROUP BY a ORDER BY a;
+SELECT tableoid::regclass, a FROM h2 WHERE a = 3 FOR UPDATE;
+EXPLAIN (COSTS OFF) SELECT tableoid FROM h2 WHERE o > 0;
+DELETE FROM h2 WHERE a = 3 RETURNING tableoid::regclass;
