@@ -246,6 +246,9 @@ func (r *run) beforeRow(e event) (goesOn bool, err error) {
 			copy(row.New, given)
 			e.clearVirtual()
 		}
+		if fires && e.Event == catalog.OnUpdate { // After INSERT, PL/pgSQL shows the next trigger what this one has assigned to them.
+			e.clearGenerated()
+		}
 		if err != nil {
 			return false, err
 		}
