@@ -232,14 +232,27 @@ func errTwice(command, ensure string) error {
 	return pgerr.New(pgerr.CardinalityViolation, "%s command cannot affect row a second time", command).WithHint("Ensure that %s.", ensure)
 }
 
-// store has a row written with others, or at once where RETURNING needs its rowid.
+// store has a row written with others, or at once where RETURNING or ON CONFLICT needs its rowid.
 func (r *run) store(e event) error {
 	if !e.Relation.Stored() { // its triggers have done it
 		return nil
-	} else if !e.up().ShowsRowID {
-		return r.hold(e)
 	}
-	return r.writeNow(e)
+	write, upserts := r.hold, r.upsertsInto(e.up().Relation)
+	if e.up().ShowsRowID || upserts && e.Event == catalog.OnInsert && e.Relation.RowIDPrimaryKey() == nil {
+		write = r.writeNow
+	}
+	err := write(e)
+	if upserts {
+		r.changed.add(e.newPlace())
+	}
+	return err
+}
+
+// upsertsInto tells whether a part of the statement has ON CONFLICT DO UPDATE for a table. That part must know the rows of the others.
+func (r *run) upsertsInto(table *catalog.Relation) bool {
+	return len(r.stage.Changes) > 1 && slices.ContainsFunc(r.stage.Changes, func(c *plan.RowChange) bool {
+		return c.Relation == table && c.Conflict != nil && c.Conflict.Event != 0
+	})
 }
 
 // writeNow writes one row, after those that wait. A new row learns its place.

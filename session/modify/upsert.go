@@ -78,6 +78,7 @@ func (r *run) upsert(stored, e event) error {
 	if updates, err := r.resolve(rival, e); err != nil || !updates {
 		return err
 	}
+	r.changed.add(rival.place())
 	r.changed.add(rival.newPlace())
 	if rival, err = r.descend(rival); err != nil {
 		return err
@@ -118,6 +119,7 @@ func (r *run) upsertAll(events []event) error {
 		return nil
 	})
 	for i := 0; err == nil && i < len(written); i++ {
+		r.changed.add(written[i].place())
 		r.changed.add(written[i].newPlace())
 		err = r.done(written[i])
 	}
