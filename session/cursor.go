@@ -40,9 +40,9 @@ type cursor struct {
 
 	rest    txn.Rows // the rows that are not computed yet, or nil
 	failure error    // what came in the place of the next row
-	// fragile tells that rest would see what later statements do: it reads the workspace, or calls functions that have statements.
-	fragile bool
-	running bool // rest computes a row: we are in a function that it calls
+	fragile bool     // see isFragile
+	left    bool     // the transaction has left a workspace to rest
+	running bool     // rest computes a row: we are in a function that it calls
 	closed  bool
 }
 
@@ -232,7 +232,7 @@ func (s *Session) startCursor(ctx context.Context, query *portal) (tables tracke
 		return nil, err
 	}
 	query.Plan, tables = s.track(ctx, query.Plan)
-	query.Cursor = true
+	query.Cursor, query.Sparing = true, true
 	if err := s.client.Query(ctx, &query.Portal); err != nil || tables == nil {
 		return nil, err
 	}
@@ -291,12 +291,23 @@ func (s *Session) beginCursor(ctx context.Context, c *cursor) error {
 	if !runs || c.hold || s.cursors.computing() >= runningMax || s.db.Store.Crowded() {
 		return c.compute(ctx, 0, func() bool { return true })
 	}
-	c.fragile = (q.InWorkspace() || c.calls()) && !c.plan.LocksRows() // that one must lock no row before it is fetched
-	if c.calls() || c.plan.Volatile || c.plan.LocksRows() {
+	c.fragile = isFragile(c.plan, q)
+	if c.calls() || c.plan.Volatile || hasEffects(c.plan) {
 		return nil
 	}
 	until := q.Worked() + aheadWork
 	return c.computeAhead(ctx, func() bool { return c.rows.count < aheadRows && q.Worked() < until })
+}
+
+// hasEffects tells whether others could notice that a query computes a row which nobody has asked for.
+func hasEffects(p *plans.Plan) bool {
+	return p.LocksRows() || p.Effects.Has(effect.Draws|effect.Notifies|effect.TakesAdvisory) || p.Volatile && p.Effects.Has(effect.Calls)
+}
+
+// isFragile tells whether a query is to compute the rest of its rows before another statement begins. That spares the transaction a new
+// workspace, and STABLE functions see the query's own state.
+func isFragile(p *plans.Plan, q *resultset.Query) bool {
+	return (q.InWorkspace() || p.Effects.Has(effect.Calls)) && !hasEffects(p)
 }
 
 func (c *cursor) calls() bool { return c.plan.Effects.Has(effect.Calls | effect.TakesAdvisory) }

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/jackc/pgx/v5/pgproto3"
+
 	"polyreme/internal/sqltest"
 )
 
@@ -82,4 +84,46 @@ func cursorsComputeFewRows(t *testing.T) {
 	if kept := store.Stats().Leases - before; kept > 4 {
 		t.Errorf("seven cursors keep %d readers", kept)
 	}
+}
+
+// TestPortalsDrawOnDemand: a portal with a row limit draws only for the rows that it gives, and outlives ROLLBACK TO a later savepoint.
+func TestPortalsDrawOnDemand(t *testing.T) {
+	n := sqltest.Start(t, 1).Nodes[0]
+	n.Query("CREATE SEQUENCE s; CREATE TABLE t AS SELECT generate_series(1, 100) AS id")
+	c := n.Connect()
+	exchange := func(want string, messages ...pgproto3.FrontendMessage) {
+		t.Helper()
+		for _, m := range append(messages, &pgproto3.Sync{}) {
+			c.Frontend().Send(m)
+		}
+		if err := c.Frontend().Flush(); err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for ready := false; !ready; {
+			m, err := c.ReceiveMessage(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			switch m := m.(type) {
+			case *pgproto3.DataRow:
+				got = append(got, string(m.Values[0]))
+			case *pgproto3.ErrorResponse:
+				got = append(got, m.Message)
+			case *pgproto3.ReadyForQuery:
+				ready = true
+			}
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("the portal gives %q, want %q", got, want)
+		}
+	}
+	parse, bind, execute := &pgproto3.Parse{Query: "SELECT nextval('s') FROM t"}, &pgproto3.Bind{DestinationPortal: "p"}, &pgproto3.Execute{Portal: "p", MaxRows: 2}
+	exchange("1 2", parse, bind, execute)
+	sqltest.Expect(t, c, "BEGIN; DELETE FROM t WHERE id > 50; SELECT nextval('s')", "3")
+	exchange("4 5", parse, bind, execute)
+	sqltest.Expect(t, c, "SAVEPOINT later; SELECT nextval('s')", "6")
+	sqltest.Expect(t, c, "ROLLBACK TO later", "")
+	exchange("7 8", execute)
+	sqltest.Expect(t, c, "COMMIT; SELECT nextval('s')", "9")
 }

@@ -221,12 +221,13 @@ func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsq
 		if err := h.settle(ctx); err != nil {
 			return nil, err
 		}
-		if err := h.spareReplay(p.Plan); err != nil {
+		if err := h.spareReplay(ctx, p.Plan); err != nil {
 			return nil, err
 		}
 		if err := h.Session.beforeChange(ctx, p.Plan); err != nil {
 			return nil, err
 		}
+		p.Sparing = rowsMax > 0 || rowsMax == plpgsql.LoopRows
 		changed, _, err := h.change(ctx, p, false, nil)
 		if err := cmp.Or(err, h.checkDeferred()); err != nil {
 			return nil, err
@@ -250,7 +251,7 @@ func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsq
 		result.Outs = p.Plan.Calls[len(p.Plan.Calls)-1].Outs
 	}
 	if rowsMax == plpgsql.LoopRows {
-		if q, runs := p.Rows.(*resultset.Query); runs && p.Plan.Kind == plan.Read {
+		if q, runs := p.Rows.(*resultset.Query); runs && isQuery(p.Plan) {
 			looping = true
 			result.Rest, err = h.beginLoop(p, q)
 			return result, err

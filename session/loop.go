@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"polyreme/pgsql/effect"
@@ -29,7 +30,7 @@ type loop struct {
 	ahead   rowQueue        // These rows were computed before the loop asked for them.
 	failure error           // This came in the place of the row after those.
 	step    int             // The next fetch takes so many rows.
-	fragile bool            // The query would see what later statements do, as in cursor.
+	fragile bool            // See isFragile.
 	running bool            // The query computes a row: we are in a function that it calls.
 	left    bool            // The transaction has left a workspace to the query.
 }
@@ -40,7 +41,7 @@ func (h *functionHost) beginLoop(p *portal, q *resultset.Query) (plpgsql.Rest, e
 	if !h.calls.atomic {
 		l.step = 1
 	}
-	l.fragile = (q.InWorkspace() || l.calls()) && !p.Plan.LocksRows()
+	l.fragile = isFragile(p.Plan, q)
 	running := 0
 	for _, outer := range h.calls.loops {
 		if outer.portal.Rows != nil {
@@ -151,28 +152,46 @@ func (s *Session) settle(ctx context.Context) error {
 	return s.cursors.settle(ctx)
 }
 
-// A query that locks rows cannot compute them ahead unnoticed. So before a write to one of its tables the transaction leaves its
+// A query that has effects cannot compute them ahead unnoticed. So before a write to one of its tables the transaction leaves its
 // workspace to the query, and makes its changes again in another. Once for each of many inner loops, that would take quadratic time.
-// So after replayedMax rows such loops compute and lock the rest of their rows instead.
+// So after replayedMax rows such loops compute the rest of their rows instead, and so do cursors that lock none.
 const replayedMax = 10_000
 
 // replays has the numbers of rows that a transaction has changed, and that it has changed again because of loops.
 type replays struct{ changed, replayed int64 }
 
 // spareReplay comes before a write in a function.
-func (s *Session) spareReplay(p *plans.Plan) error {
+func (s *Session) spareReplay(ctx context.Context, p *plans.Plan) error {
 	for _, l := range s.calls.loops {
-		q, runs := l.portal.Rows.(*resultset.Query)
-		if !runs || l.left || !q.InWorkspace() || !p.AsStatement() && !slices.ContainsFunc(p.Touches, q.MayRead) {
-			continue
+		if s.calls.replays.tooMany(p, l.portal.Rows, &l.left) {
+			if err := l.settle(); err != nil {
+				return err
+			}
 		}
-		if r := &s.calls.replays; r.replayed < replayedMax {
-			l.left, r.replayed = true, r.replayed+r.changed+1
-		} else if err := l.settle(); err != nil {
-			return err
+	}
+	if len(s.cursors) == 0 {
+		return nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.cursors)) {
+		if c := s.cursors[name]; c != nil && !c.running && !c.plan.LocksRows() && s.calls.replays.tooMany(p, c.rest, &c.left) {
+			if err := c.computeAhead(ctx, func() bool { return true }); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
+}
+
+// tooMany tells whether a write would have the transaction leave its workspace to some rows once too often. If it may, left is set.
+func (r *replays) tooMany(write *plans.Plan, rows txn.Rows, left *bool) bool {
+	q, runs := rows.(*resultset.Query)
+	if !runs || *left || !q.InWorkspace() || !write.AsStatement() && !slices.ContainsFunc(write.Touches, q.MayRead) {
+		return false
+	} else if r.replayed >= replayedMax {
+		return true
+	}
+	*left, r.replayed = true, r.replayed+r.changed+1
+	return false
 }
 
 // holdLoops computes the rest of the rows of all loops, which outlive the transaction that is about to end. (HoldPinnedPortals)

@@ -13,7 +13,6 @@ import (
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn"
-	"polyreme/txn/resultset"
 )
 
 // portal is a txn.Portal as the protocol sees it.
@@ -125,15 +124,6 @@ func (s *Session) setPortal(name string, p *portal) {
 		p.level = tx.Savepoints()
 	}
 	s.portals[name] = p
-}
-
-// dropFragilePortals ends those whose query is still reading the workspace, which a rollback is about to change.
-func (s *Session) dropFragilePortals() {
-	for name, p := range s.portals { // in any order: each for itself
-		if q, ok := p.Rows.(*resultset.Query); ok && !p.finished && !p.failed && q.InWorkspace() {
-			s.ClosePortal(name)
-		}
-	}
 }
 
 // dropPortalsAfter ends those that were bound after the first savepoints of the block.

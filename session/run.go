@@ -68,6 +68,9 @@ func (s *Session) write(ctx context.Context, p *portal, rowsMax int64, last bool
 		return true, err
 	}
 	last = last || standsAlone(p.Plan.Raw.Stmt)
+	if p.Sparing = rowsMax > 0 && isQuery(p.Plan); p.Sparing {
+		last = false // its rows are computed after it has begun
+	}
 	var hold func() txn.Answer
 	if p.Plan.Result != nil && r.Encoding.Converts() {
 		last = false // its rows may fail to be converted, and then it must not have committed

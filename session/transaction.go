@@ -118,7 +118,6 @@ func (s *Session) savepoint(ctx context.Context, t *ast.TransactionStmt, r *pgwi
 		}
 		r.CommandComplete("RELEASE")
 	default:
-		s.dropFragilePortals()
 		s.cursors.dropFragile()
 		if err := tx.RollbackTo(ctx, t.Name); err != nil {
 			return err

@@ -39,10 +39,9 @@ func (t *Transaction) equipLog(st *script.Step) {
 	env.Catalog = replay.Catalog(env, func() *catalog.Catalog { return under.catalog })
 }
 
-// equipSession makes the functions in the workspace answer for a statement that runs only here: they see
+// equipSession makes the functions in a workspace answer for a statement that runs only here: they see
 // the clock, the session and the node.
-func (t *Transaction) equipSession(cat *catalog.Catalog) {
-	s := t.space
+func (t *Transaction) equipSession(s *space, cat *catalog.Catalog) {
 	s.under, t.advisory.Leased = environment{}, s.Workspace
 	t.equipReader(s.Env, cat)
 	s.Env.Sequences, s.Env.Notifier = workspaceSequences{s.sequences, t}, stepNotifier{t}

@@ -29,6 +29,8 @@ type Portal struct {
 	Fixed bool
 	// Cursor tells that it is one.
 	Cursor bool
+	// Sparing tells that the client may want only the first rows. A query that draws from sequences or notifies then computes them on demand.
+	Sparing bool
 	// Earlier, of a part that writes rows, is how many its statement has written before.
 	Earlier int
 	// Planned, unless it is nil, is what the executor runs for the plan's query.
@@ -82,8 +84,13 @@ func (p *Portal) expand(operations []raftlog.Operation) source {
 	}
 }
 
-// Returned gives all rows of its write, of which the result has the last.
-func (p *Portal) Returned(last raftlog.Rows) Rows { return p.head.Then(last) }
+// Returned gives all rows of its write, of which the result has the last, unless its query is still running.
+func (p *Portal) Returned(last raftlog.Rows) Rows {
+	if p.Rows != nil {
+		return p.Rows
+	}
+	return p.head.Then(last)
+}
 
 // Close ends the rows, and drops its temporary files.
 func (p *Portal) Close() {

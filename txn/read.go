@@ -196,10 +196,7 @@ func (t *Transaction) readWorkspace(ctx context.Context, p *Portal) error {
 	} else if err := t.freshPlan(ctx, p); err != nil {
 		return err
 	}
-	rows, err := t.query(ctx, p, t.hostOf(p))
-	if err == nil {
-		p.Rows = rows
-	}
+	_, err := t.resumable(ctx, p)
 	return err
 }
 
@@ -255,8 +252,7 @@ func (c *Client) openOnce(ctx context.Context, p *Portal, reader *sqlfsm.Reader)
 		reader.Release()
 		return err
 	}
-	rows.Reader = reader
-	c.advisory.Leased = reader
+	rows.Reader, rows.Resumed = reader, func() { c.advisory.Leased = reader }
 	p.Rows = rows
 	return nil
 }

@@ -136,7 +136,7 @@ func (w *writing) source() source {
 // record runs operations under the session's environment, and returns what they did to rows. Where that is too much for
 // the memory, it is the rest of what part was given.
 func (t *Transaction) record(ctx context.Context, st *script.Step, operations source, part func(sqlfsm.Changes) error) (result raftlog.StatementResult, changes sqlfsm.Changes, err error) {
-	t.equipSession(st.Catalog)
+	t.equipSession(t.space, st.Catalog)
 	t.space.Deferred = t.deferredKeys(st.Catalog)
 	t.space.Record(int(t.rowsBytes()), part)
 	if st.Plan.ForPart == 0 { // the executor has counted how it found its rows
@@ -405,8 +405,26 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 
 // runQuery runs a query that draws from sequences or notifies.
 func (t *Transaction) runQuery(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
+	if p.Sparing && !p.Plan.Bounded && !t.comparesReads() {
+		return result, t.startQuery(ctx, p)
+	}
 	err = t.asStep(p, func() error { return t.execute(ctx, p, Writing{}, t.collecting(p, &result.Rows)) })
 	return result, err
+}
+
+// startQuery gives a portal the rows of such a query, which computes each only when it is asked for. Each row is a step of its own.
+func (t *Transaction) startQuery(ctx context.Context, p *Portal) error {
+	rows, err := t.resumable(ctx, p)
+	if err != nil {
+		return err
+	}
+	rows.Around = func(step func() error) error {
+		if err := t.asStep(p, step); err != nil {
+			return t.translate(p.Plan, t.workspaceFailed(t.Running(), err))
+		}
+		return nil
+	}
+	return nil
 }
 
 // asStep runs a statement of the executor, and makes what it has drawn from sequences and has notified a step.

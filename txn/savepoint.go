@@ -103,7 +103,7 @@ func (t *Transaction) Release(ctx context.Context, name string) error {
 	return nil
 }
 
-// RollbackTo is ROLLBACK TO SAVEPOINT. No query of the transaction may be open.
+// RollbackTo is ROLLBACK TO SAVEPOINT.
 func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 	at, err := t.find(name)
 	if err != nil {

@@ -79,7 +79,7 @@ func (t *Transaction) expectRow(ctx context.Context, p *Portal) (checked bool, e
 	}
 	st := t.step(p, script.Check)
 	st.Operations, st.Tables = []raftlog.Operation{p.Plan.Validated(st.Number, p.Plan.RowSQL, p.Params)}, p.Plan.ReadsRelations
-	t.equipSession(p.Plan.Catalog)
+	t.equipSession(t.space, p.Plan.Catalog)
 	if _, err := t.run(ctx, st, st.Operations); err != nil || st.Operations[0].Took.Work > simpleWork {
 		return false, err
 	}
@@ -194,7 +194,7 @@ func (t *Transaction) readAgain(ctx context.Context, st *script.Step) bool {
 	}
 	for i := range st.Operations {
 		st.Operations[i].Returns = true
-		t.equipSession(st.Catalog)
+		t.equipSession(t.space, st.Catalog)
 		_, err := t.run(ctx, st, st.Operations[i:i+1])
 		if st.Operations[i].Returns = false; err != nil {
 			return false

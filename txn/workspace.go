@@ -164,7 +164,7 @@ func (t *Transaction) running(st *script.Step) (done func()) {
 // query starts the query of p in the workspace.
 func (t *Transaction) query(ctx context.Context, p *Portal, host exec.Host) (*resultset.Query, error) {
 	s := t.space
-	t.equipSession(p.Plan.Catalog)
+	t.equipSession(s, p.Plan.Catalog)
 	rows, err := t.open(ctx, p, s.Conn, s.Env, host)
 	if err != nil {
 		return nil, err
@@ -179,6 +179,22 @@ func (t *Transaction) query(ctx context.Context, p *Portal, host exec.Host) (*re
 		}
 	}
 	s.open = append(s.open, rows)
+	return rows, nil
+}
+
+// resumable starts the query of p in the workspace, as its rows. Other statements may use the workspace between two of them.
+func (t *Transaction) resumable(ctx context.Context, p *Portal) (*resultset.Query, error) {
+	rows, err := t.query(ctx, p, t.hostOf(p))
+	if err != nil {
+		return nil, err
+	}
+	s, cat := t.space, p.Plan.Catalog
+	rows.Resumed = func() {
+		if t.advisory.Leased = s.Workspace; s.under != (environment{}) {
+			t.equipSession(s, cat)
+		}
+	}
+	p.Rows = rows
 	return rows, nil
 }
 

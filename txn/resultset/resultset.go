@@ -56,13 +56,15 @@ type Statement interface {
 type Query struct {
 	stmt     Statement
 	conn     *sqlite.Conn
-	Reader   *sqlfsm.Reader        // released at the end when set
-	Closed   func()                // called at the end, of one that reads a workspace; or nil
-	Env      *builtin.Env          // of its functions
-	Schema   raftlog.SchemaVersion // that it is planned for
-	Bounded  bool                  // it has read all that it will when it gives its first row, or calls a function for it
-	Borrowed bool                  // it reads the workspace of another query, which outlives it
-	current  **Query               // is this one while it computes a row
+	Reader   *sqlfsm.Reader                // released at the end when set
+	Closed   func()                        // called at the end, of one that reads a workspace; or nil
+	Env      *builtin.Env                  // of its functions
+	Schema   raftlog.SchemaVersion         // that it is planned for
+	Bounded  bool                          // it has read all that it will when it gives its first row, or calls a function for it
+	Borrowed bool                          // it reads the workspace of another query, which outlives it
+	Resumed  func()                        // called before it computes rows for a statement of the client; or nil
+	Around   func(step func() error) error // runs each step, of one that draws from sequences or notifies; or nil
+	current  **Query                       // is this one while it computes a row
 	watcher  *sqlite.Watcher
 	ctx      context.Context // of the client's statement that wants rows now
 	peeked   bool            // the first step was made; more is what it said
@@ -74,7 +76,9 @@ type Query struct {
 
 // Watch makes the end of ctx interrupt the rows until Unwatch.
 func (q *Query) Watch(ctx context.Context) {
-	q.ctx = ctx
+	if q.ctx = ctx; q.Resumed != nil {
+		q.Resumed()
+	}
 	q.watcher.Begin(ctx, q.conn)
 }
 
@@ -139,12 +143,22 @@ func (q *Query) Next() (bool, error) {
 		q.peeked, q.done = false, !q.more
 		return q.more, nil
 	}
+	var err error
+	if q.Around != nil {
+		err = q.Around(q.advance)
+	} else {
+		err = q.advance()
+	}
+	return err == nil && !q.done, err
+}
+
+func (q *Query) advance() error {
 	more, err := q.step()
 	if err != nil {
-		return false, q.failure(err)
+		return q.failure(err)
 	}
 	q.done = !more
-	return more, nil
+	return nil
 }
 
 // failure gives the reason of an interrupt, and of what went wrong in a reader that was
