@@ -87,7 +87,7 @@ func (c *Client) readPinned(ctx context.Context, p *Portal) error {
 		st := t.step(p, script.Check)
 		st.Reads = p.Plan.ReadsRelations
 		t.push(st)
-	} else if t != nil && t.isolated() {
+	} else if t != nil && t.isolated() && q.InWorkspace() {
 		if err := t.showGone(ctx, p); err != nil {
 			return err
 		}

@@ -63,13 +63,13 @@ func (c *Client) queryWay(p *plans.Plan) way {
 }
 
 // readsPinned tells whether a query of a STABLE function has to run on the state of the query that has called that. A transaction that
-// keeps one state has no other, unless it has left a workspace to that query.
+// keeps one state has no other before it has a workspace.
 func (c *Client) readsPinned(p *plans.Plan) bool {
 	q := c.pinned
 	if q == nil || p.LocksRows() || len(p.ReadsRelations) == 0 && !p.Effects.Has(effect.ReadsByCalls) || p.Effects.Has(effect.SequenceRows) || p.NewerThan(q.Schema) {
 		return false
 	}
-	return c.tx == nil || !c.tx.oneSnapshot() || q.InWorkspace()
+	return c.tx == nil || !c.tx.oneSnapshot() || q.InWorkspace() || c.tx.inWorkspace()
 }
 
 // writeWay chooses the way of a write. waits tells that the client can do without the answer until the

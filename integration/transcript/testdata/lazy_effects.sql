@@ -89,3 +89,12 @@ BEGIN
     COMMIT;
   END LOOP;
 END $$;
+-- A STABLE function keeps the snapshot of its cursor, also where the transaction has only one.
+CREATE FUNCTION value_of(n int) RETURNS int STABLE LANGUAGE plpgsql AS $$ BEGIN RETURN (SELECT v FROM t WHERE id = n); END $$;
+CREATE FUNCTION anything() RETURNS bool LANGUAGE plpgsql AS $$ BEGIN RETURN true; END $$;
+BEGIN ISOLATION LEVEL REPEATABLE READ;
+DECLARE stays CURSOR FOR SELECT value_of(id), anything() FROM t ORDER BY id;
+FETCH 1 stays;
+UPDATE t SET v = 77;
+FETCH 2 stays;
+ROLLBACK;
