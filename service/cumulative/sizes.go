@@ -19,9 +19,10 @@ const (
 	glanceLeaves  = 64
 	measureLeaves = 1 << 13
 	leavesMax     = 1 << 17
-	// A measure stands for keptFactor times as long as it took, while glances agree with it.
-	keptFactor = 100
-	sizesMax   = 1 << 14
+	// The measure of a tree above keptBytesMin stands for keptFactor times as long as it took, while glances agree with it.
+	keptBytesMin = 16 << 20
+	keptFactor   = 100
+	sizesMax     = 1 << 14
 )
 
 // Measure estimates a size in the state of a connection, from ever more leaves until two estimates agree.
@@ -66,7 +67,7 @@ func (s *Sizes) Of(conn *sqlite.Conn, t Tree, state, written raftlog.Index) (Siz
 	var err error
 	if glance.Bytes, glance.Rows, err = conn.TreeSize(t.Table, t.Name, glanceLeaves); err != nil || glance.Bytes < glanceLeaves*sqlite.PageSize {
 		return glance, err
-	} else if known && glance.near(m.glance) && began.Before(m.until) {
+	} else if known && m.Bytes > keptBytesMin && glance.near(m.glance) && began.Before(m.until) {
 		return m.Size, nil
 	}
 	size, err := Measure(conn, t)
