@@ -32,7 +32,7 @@ type vacuuming struct {
 }
 
 // vacuum runs ANALYZE through the log: planner statistics are part of the state that all nodes
-// share. Space is reused without VACUUM, which only takes its turn at each table. So does VACUUM FULL, and then it
+// share. Space is reused without VACUUM, which only takes its turn at each table and notes its size. So does VACUUM FULL, and then it
 // has the tables packed without their locks.
 func (s *Session) vacuum(ctx context.Context, p *portal, t *ast.VacuumStmt, r *pgwire.Reply) error {
 	v := vacuuming{Session: s, reply: r, tag: "ANALYZE", analyze: !t.Vacuum, mode: locks.ShareUpdateExclusive}
@@ -92,6 +92,10 @@ func (s *Session) vacuum(ctx context.Context, p *portal, t *ast.VacuumStmt, r *p
 			return txn.Failure(ctx, err)
 		}
 		s.countMaintenance(ctx, visited, cumulative.Analyze)
+	} else if !v.idle {
+		if err := s.db.Measure(ctx, visited); err != nil {
+			return txn.Failure(ctx, err)
+		}
 	}
 	for _, table := range visited {
 		if err := v.keepUpWith(ctx, p, table); err != nil {

@@ -118,6 +118,16 @@ const analyzeTries = 10
 
 // Analyze gathers the statistics of tables, as far as they are committed.
 func (d *Database) Analyze(ctx context.Context, tables []*catalog.Relation) error {
+	return d.gather(ctx, tables, d.analyzer().Analyze)
+}
+
+// Measure is Analyze for only the sizes of the tables.
+func (d *Database) Measure(ctx context.Context, tables []*catalog.Relation) error {
+	return d.gather(ctx, tables, d.analyzer().Measure)
+}
+
+// gather has some statistics recorded, and tries again if one of the tables is altered meanwhile.
+func (d *Database) gather(ctx context.Context, tables []*catalog.Relation, record func(context.Context, *catalog.Catalog, []*catalog.Relation) error) error {
 	for range analyzeTries {
 		cat, err := d.Current(ctx)
 		if err != nil {
@@ -127,7 +137,7 @@ func (d *Database) Analyze(ctx context.Context, tables []*catalog.Relation) erro
 		for _, r := range tables {
 			now = append(now, cat.RelationByOID(r.OID))
 		}
-		if err := d.analyzer().Analyze(ctx, cat, now); !errors.Is(err, statistics.ErrAltered) {
+		if err := record(ctx, cat, now); !errors.Is(err, statistics.ErrAltered) {
 			return err
 		}
 	}

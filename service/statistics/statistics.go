@@ -38,6 +38,8 @@ type counted struct {
 	pages    int64 // of the table, as pg_class.relpages counts them
 	indexes  []indexSize
 	extended []*distribution.Extended
+	// sizesOnly tells that the statistics of the columns and keys stay as they are.
+	sizesOnly bool
 }
 
 // indexSize is what pg_class shows of an index.
@@ -69,6 +71,30 @@ func (a Analyzer) Analyze(ctx context.Context, cat *catalog.Catalog, tables []*c
 		}
 		c, err := a.count(ctx, cat, r)
 		if err != nil {
+			return err
+		}
+		all = append(all, c)
+	}
+	return a.record(ctx, cat, all)
+}
+
+// Measure is what VACUUM does to the statistics: it brings the rows and pages in pg_class up to date.
+func (a Analyzer) Measure(ctx context.Context, cat *catalog.Catalog, tables []*catalog.Relation) error {
+	var all []counted
+	for _, r := range tables {
+		if !has(r) || r.Key != nil || r.Foreign != nil {
+			continue
+		}
+		c := counted{table: r, sizesOnly: true}
+		err := a.Store.Read(ctx, func(conn *sqlite.Conn) (err error) {
+			if c.rows, err = countAll(conn, []*catalog.Relation{r}); err != nil {
+				return err
+			}
+			return c.measure(conn)
+		})
+		if err != nil && uint64(a.Store.SchemaVersion()) != cat.Version {
+			return ErrAltered
+		} else if err != nil {
 			return err
 		}
 		all = append(all, c)
@@ -222,6 +248,9 @@ func entryOf(all []counted, env *types.Env, format raftlog.Version) *raftlog.Ent
 			}
 			show(index.oid, index.rows, index.pages-index.pages%catalog.IndexForms)
 		}
+		if c.sizesOnly {
+			continue
+		}
 		oid := types.IntValue(int64(c.table.OID))
 		e.Operations = append(e.Operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM pg_statistic WHERE starelid = ?1", Params: []types.Value{oid}})
 		insert := raftlog.Operation{Kind: raftlog.OpExec, SQL: insertColumn, Sets: len(c.columns)}
@@ -236,6 +265,8 @@ func entryOf(all []counted, env *types.Env, format raftlog.Version) *raftlog.Ent
 			estimate.Params = append(estimate.Params, types.TextValue(c.table.Physical), types.TextValue(l.index), types.TextValue(strings.Trim(fmt.Sprint(l.numbers), "[]")))
 		}
 	}
-	e.Operations = append(e.Operations, shown, estimate)
+	if e.Operations = append(e.Operations, shown); estimate.Params != nil {
+		e.Operations = append(e.Operations, estimate)
+	}
 	return e
 }
