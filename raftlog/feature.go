@@ -69,6 +69,7 @@ const (
 	Subscriptions         // databases have subscriptions and replication origins
 	Levels                // a database has a level, 15 or 18, and at 18 the objects that only 18's catalogs can describe
 	ExtensionObjects      // extensions own tables and SQL: pg_cron, and those that are installed from their own files
+	RowVersions           // each write gives its rows a version, which is xmin
 
 	featureCount
 )
@@ -124,6 +125,7 @@ var formats = [featureCount]Version{
 	Subscriptions:         Version7,
 	Levels:                Version7,
 	ExtensionObjects:      Version7,
+	RowVersions:           Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

@@ -58,6 +58,7 @@ func (x *executor) begin(moment raftlog.Moment) {
 	x.lowest = nil
 	x.restart()
 	x.env.Begin(moment.Time, moment.Seed)
+	x.env.RowVersion = builtin.VersionAt(moment)
 }
 
 // restart makes the next operation the first of its statement.

@@ -56,6 +56,16 @@ func (p *Prepared) Written() (tables []uint32) {
 // Prepared returns the prepared transactions of the last committed state.
 func (s *Store) Prepared() []*Prepared { return *s.prepared.Load() }
 
+// PreparedRelations returns the relations whose definitions must stay until the prepared transactions end.
+func (s *Store) PreparedRelations() (relations []uint32) {
+	for _, p := range s.Prepared() {
+		for _, d := range p.changes.Dependencies {
+			relations = append(relations, d.Relation)
+		}
+	}
+	return relations
+}
+
 // twoPhase is the applier's part.
 type twoPhase struct {
 	*applier

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"polyreme/locks"
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/exec"
@@ -131,6 +132,9 @@ func (t *Transaction) execute(ctx context.Context, p *Portal, w Writing, take fu
 	}
 	return err
 }
+
+// RowVersion is the version that the transaction gives the rows which it writes.
+func (t *Transaction) RowVersion() int64 { return builtin.VersionAt(t.moment) }
 
 // Writes counts the statements of the transaction that have changed rows, also those of functions.
 func (t *Transaction) Writes() int { return t.writes }

@@ -25,19 +25,27 @@ func upgrade(ctx context.Context, m *databases.Machine, f *databases.File, forma
 	if format < syscat.Version {
 		return nil
 	}
-	var e *raftlog.Entry
-	err := f.Read(ctx, func(conn *sqlite.Conn) (err error) {
-		e, _, err = replay.Upgrade(conn)
-		return err
-	})
-	if err == nil && e != nil {
-		e.Database, e.Moment.Time = f.Database, raftlog.Microseconds(now)
-		err = applyOwn(m, e)
+	for {
+		var e *raftlog.Entry
+		err := f.Read(ctx, func(conn *sqlite.Conn) (err error) {
+			if format.Has(raftlog.RowVersions) {
+				e, err = replay.VersionRows(conn, f.PreparedRelations())
+			}
+			if e == nil && err == nil {
+				e, _, err = replay.Upgrade(conn)
+			}
+			return err
+		})
+		if err == nil && e != nil {
+			e.Database, e.Moment.Time = f.Database, raftlog.Microseconds(now)
+			err = applyOwn(m, e)
+		}
+		if err != nil {
+			return fmt.Errorf("upgrade the system catalogs: %w", err)
+		} else if e == nil {
+			return nil
+		}
 	}
-	if err != nil {
-		return fmt.Errorf("upgrade the system catalogs: %w", err)
-	}
-	return nil
 }
 
 // applyOwn applies an entry that is not from the archive.

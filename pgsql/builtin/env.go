@@ -28,6 +28,9 @@ type Env struct {
 	// for a feature. A new Env has the newest format.
 	Format raftlog.Version
 
+	// RowVersion is what the transaction's writes give their rows (VersionAt).
+	RowVersion int64
+
 	// StatementTime is statement_timestamp(), in microseconds since 2000-01-01.
 	StatementTime int64
 	// Clock answers clock_timestamp(). Nil means the transaction time, as in

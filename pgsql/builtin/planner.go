@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -36,7 +37,8 @@ const NullRowNumber = math.MinInt64
 //	pg_rival(row)                 false; prepared transactions of format 6 have it in their upserts
 //	pg_sample(row, percent, seed) whether TABLESAMPLE takes a row
 //	pg_sample_size(count)         the count, if TABLESAMPLE can take so many rows
-//	pg_row_version(row)           xmin: a number for the content of a row
+//	pg_new_version()              Env.RowVersion
+//	pg_row_version(row)           xmin in a table without versions: a number for the content of a row
 //	pg_equal_key(x, type, other)  EqualKey
 //	row_value(fields, value, ...) a row (types.AppendRecord); fields describes them
 func registerPlanner(r *registry) {
@@ -72,6 +74,7 @@ func registerPlanner(r *registry) {
 	r.supportVolatile("pg_rival", false, func(*Env, []types.Value) (types.Value, error) {
 		return types.BoolValue(false), nil
 	})
+	r.support(NewVersion, false, func(e *Env, _ []types.Value) (types.Value, error) { return types.IntValue(e.RowVersion), nil })
 	r.support("pg_row_version", true, func(_ *Env, a []types.Value) (types.Value, error) {
 		return types.IntValue(firstXact + int64(crc32.ChecksumIEEE(a[0].Bytes))%(math.MaxUint32-firstXact)), nil
 	})
@@ -84,6 +87,16 @@ func registerPlanner(r *registry) {
 
 // firstXact is PostgreSQL's FirstNormalTransactionId: smaller numbers mean something else.
 const firstXact = 3
+
+// NewVersion is the name of the function that gives Env.RowVersion.
+const NewVersion = "pg_new_version"
+
+// VersionAt returns the version of the rows that the transaction of a moment writes. It is known before the transaction has its place in
+// the log, and takes four bytes in a row. Two transactions have the same with a chance of one in two billion.
+func VersionAt(moment raftlog.Moment) int64 {
+	sum := crc32.ChecksumIEEE(binary.LittleEndian.AppendUint64(moment.Seed[:], uint64(moment.Time)))
+	return firstXact + int64(sum)%(math.MaxInt32-firstXact)
+}
 
 // rowValue makes a row of values. The first argument has the description of each
 // field, with its length before it.

@@ -164,6 +164,8 @@ type Relation struct {
 	// KeysDisabled tells that DISABLE TRIGGER ALL keeps writes to the table from checking foreign keys, at either end, and
 	// from their actions.
 	KeysDisabled bool
+	// Versioned tells that its stored rows have VersionColumn.
+	Versioned bool
 	Lineage
 }
 

@@ -219,7 +219,7 @@ func (l *loader) schema(oid uint32) *Schema {
 // classColumns are what readClasses and readIndexes read of pg_class.
 const classColumns = `oid, relname, relnamespace, reltype, relowner, relpersistence, relkind, relnatts, reloptions,
 	relhastriggers, relispopulated, relrowsecurity, relforcerowsecurity, relhassubclass, relpartbound,
-	relreplident, relminmxid, relhasrules, reltablespace, reloftype, relhasindex, relam`
+	relreplident, relminmxid, relhasrules, reltablespace, reloftype, relhasindex, relam, relfrozenxid`
 
 func (l *loader) readClasses() error {
 	err := l.changed(classColumns, "pg_class ON oid = relation", func(v []types.Value) error {
@@ -270,7 +270,7 @@ func (l *loader) class(v []types.Value) (*Relation, error) {
 	if method := oidOf(v[21]); r.Stored() && (method != HeapAccessMethodOID || charOf(v[6]) == kindPartitioned) {
 		r.Method = method
 	}
-	if r.Kind == KindMatview {
+	if r.Versioned = r.OID >= FirstUserOID && v[22].Int64() == versionedFrozenXID; r.Kind == KindMatview {
 		r.View = &View{Empty: !v[10].Bool()}
 	}
 	schema := l.schema(r.Schema)

@@ -189,7 +189,10 @@ func (w *rowWriter) class(r *Relation) {
 	if r.Index != nil {
 		pages = r.Index.form(pages)
 	}
-	multiXact := 0
+	multiXact, frozen := 0, 0
+	if r.Versioned {
+		frozen = versionedFrozenXID
+	}
 	if r.KeysDisabled {
 		multiXact = keysDisabledMultiXact
 	}
@@ -202,7 +205,7 @@ func (w *rowWriter) class(r *Relation) {
 		"relkind": char(kind), "relnatts": number(len(r.Columns)), "relchecks": number(checks), "relhasrules": flag(r.View != nil || r.HasRules),
 		"relhastriggers": flag(r.HasTriggers), "relhassubclass": flag(r.HasSubclass), "relrowsecurity": flag(r.RowSecurity.Enabled),
 		"relforcerowsecurity": flag(r.RowSecurity.Forced), "relispopulated": flag(r.View == nil || !r.View.Empty), "relreplident": char(identity),
-		"relispartition": flag(r.isPartition()), "relrewrite": zero, "relfrozenxid": zero, "relminmxid": number(multiXact),
+		"relispartition": flag(r.isPartition()), "relrewrite": zero, "relfrozenxid": number(frozen), "relminmxid": number(multiXact),
 		"reloptions": textArray(r.Options), "relpartbound": expr(r.Bound.text()),
 	})
 	if r.Stored() && r.Method >= FirstUserOID {

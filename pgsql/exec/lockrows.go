@@ -41,7 +41,7 @@ type RowMark struct {
 	Wait     ast.LockWait
 	// Changes tells that the statement is about to change the row, and ByPlace that it names the row by its ctid.
 	Changes, ByPlace bool
-	// Columns has for each of its tables the slots of the columns, in their order.
+	// Columns has for each of its tables the slots of the columns, in their order, and last that of the row's version.
 	Columns map[uint32][]expr.Slot
 }
 
@@ -88,7 +88,7 @@ const (
 	Dropped
 )
 
-// Version is a row of a table as it is now. Values is nil for one that has been deleted.
+// Version is a row of a table as it is now. Values ends with its xmin, and is nil for one that has been deleted.
 type Version struct {
 	RowID  int64
 	Values []types.Value

@@ -12,9 +12,10 @@ type ModifyTable struct {
 	Actions []Action  // one, or the clauses of MERGE
 	Clause  expr.Eval // gives the number of a row's action, or NULL for none; nil where there is only one
 
-	// The row that UPDATE or DELETE has found. These are nil where there is none, and RowID is also nil for a view.
-	Old          []expr.Eval
-	Table, RowID expr.Eval
+	// The row that UPDATE or DELETE has found. These are nil where there is none. RowID is also nil for a view, and Version for rows
+	// without versions.
+	Old                   []expr.Eval
+	Table, RowID, Version expr.Eval
 
 	// Row is where RETURNING, the checks and ON CONFLICT read the row of the table. Excluded has the row that was proposed.
 	Row, Excluded RowSlots
@@ -26,16 +27,17 @@ type ModifyTable struct {
 
 // RowSlots are the slots of a Row.
 type RowSlots struct {
-	Columns             []expr.Slot
-	Table, RowID, Found expr.Slot
+	Columns                      []expr.Slot
+	Table, RowID, Version, Found expr.Slot
 }
 
 // Row is a row of the table that a statement writes.
 type Row struct {
-	Values []types.Value // of the columns that the table named in the statement has
-	Table  uint32        // that stores it
-	RowID  int64
-	Found  bool // it is a version of a row that was there before
+	Values  []types.Value // of the columns that the table named in the statement has
+	Table   uint32        // that stores it
+	RowID   int64
+	Version types.Value // xmin; NULL where rows have no versions
+	Found   bool        // it is a version of a row that was there before
 }
 
 // Action is what a statement does to a row.
@@ -174,6 +176,9 @@ func (it *modifyTable) turn() {
 		if old = (Row{Values: it.old, Table: uint32(it.Table(f).Int64()), Found: true}); it.RowID != nil {
 			old.RowID = it.RowID(f).Int64()
 		}
+		if it.Version != nil {
+			old.Version.Assign(it.Version(f))
+		}
 		copy(it.new, it.old)
 	}
 	if it.assign(action, it.new); it.r.Witness != nil {
@@ -199,6 +204,7 @@ func (it *modifyTable) show(in *RowSlots, row Row) {
 		slots[slot] = row.Values[i]
 	}
 	slots[in.Table], slots[in.RowID], slots[in.Found] = types.IntValue(int64(row.Table)), types.IntValue(row.RowID), types.BoolValue(row.Found)
+	slots[in.Version] = row.Version
 }
 
 // showVersion is show for a row that may not exist, and that RETURNING may not name.
@@ -211,6 +217,8 @@ func (it *modifyTable) showVersion(in *RowSlots, row Row, exists bool) {
 		for _, slot := range in.Columns {
 			slots[slot] = types.Value{}
 		}
-		slots[in.Table], slots[in.RowID], slots[in.Found] = types.Value{}, types.Value{}, types.Value{}
+		for _, slot := range [...]expr.Slot{in.Table, in.RowID, in.Version, in.Found} {
+			slots[slot] = types.Value{}
+		}
 	}
 }

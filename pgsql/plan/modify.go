@@ -52,8 +52,9 @@ const NoPart = -1
 // The first slots of a frame. Those of the old row follow, then those of the new one, then its hidden
 // columns.
 const (
-	SlotPlace = iota // of the row in its table
-	SlotTable        // the OID of that table
+	SlotPlace   = iota // of the row in its table
+	SlotTable          // the OID of that table
+	SlotVersion        // of the old row, or NULL
 	slotOld
 )
 

@@ -59,7 +59,7 @@ func (p rowPlanner) write(stage *Stage, q *tree.Query) {
 		clauses = append(clauses, ast.LockingClause{Strength: a.Strength})
 	}
 	if w.Mark = tree.NewRowMark(w.Target, q.Where, clauses...); w.Mark != nil {
-		w.Mark.Changes = true
+		w.Mark.Changes, w.Mark.Version = true, tree.StoredVersion(w.Target)
 	}
 	// An INSERT needs it only to keep its own rows from its source. Functions with effects have to run between the rows.
 	source := &tree.Query{From: q.From, Where: q.Where}
@@ -182,6 +182,9 @@ func isKeyColumn(rel *catalog.Relation, column *catalog.Column) bool {
 func (c *changing) find(about string, q *tree.Query, columns func(i int) bool) {
 	into := []int{SlotPlace, SlotTable}
 	q.Targets = []tree.Target{{X: tree.RowIDOf(c.target)}, {X: tree.TableOID(c.target, -1)}}
+	if version := tree.StoredVersion(c.target); version != nil {
+		q.Targets, into = append(q.Targets, tree.Target{X: version}), append(into, SlotVersion)
+	}
 	for i, column := range c.Columns {
 		if columns(i) && !column.IsVirtual() {
 			q.Targets, into = append(q.Targets, tree.Target{X: tree.VarOf(c.target, column.Num)}), append(into, c.Old(i))

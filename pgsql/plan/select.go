@@ -56,7 +56,7 @@ func (a planner) rowText(st *Statement, q *tree.Query) {
 	}
 	read := []tree.Expr{tree.NewInt(1, types.Int4OID)}
 	tree.WalkQuery(q, func(x tree.Expr) bool {
-		if v, ok := x.(*tree.Var); ok && v.Entry == r && !r.Columns[v.Col].Hidden && !slices.ContainsFunc(read, v.Same) {
+		if v, ok := x.(*tree.Var); ok && v.Entry == r && (!r.Columns[v.Col].Hidden || r.Columns[v.Col].IsVersion()) && !slices.ContainsFunc(read, v.Same) {
 			read = append(read, v)
 		}
 		return true

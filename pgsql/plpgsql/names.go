@@ -179,7 +179,8 @@ func (v *visible) systemColumn(m mention, r record) seen {
 				return v.nullOf(types.XidOID)
 			}
 			row := v.see(mention{variable: m.variable}, r)
-			row.variable.Version = true
+			at := slices.IndexFunc(triggerVariables, func(v variable) bool { return v.name == f.variables[m.variable].name+"\x00xmin" })
+			row.variable.Version = v.see(mention{variable: f.trigger + at}, record{}).variable
 			return row
 		case "ctid", "xmax", "cmin", "cmax":
 			return seen{err: pgerr.Unsupported("system column \"%s\" is not supported in a trigger's row", m.field).WithHint("Use the primary key.")}

@@ -16,6 +16,7 @@ type Trigger struct {
 	Fields                       []Field       // of the relation
 	RowType                      types.OID     // that has them
 	Old, New                     []types.Value // nil: not there (NULL)
+	OldVersion, NewVersion       types.Value   // their xmin; NULL where rows have no versions
 	Transitions                  []Transition
 }
 
@@ -75,5 +76,6 @@ func (t *Trigger) variables() []types.Value {
 	return []types.Value{
 		types.TextValue(t.Name), types.TextValue(t.When), types.TextValue(t.Level), types.TextValue(t.Operation),
 		types.IntValue(int64(t.Relation)), table, table, types.TextValue(t.Schema), types.IntValue(int64(len(t.Args))), argv,
+		t.NewVersion, t.OldVersion,
 	}
 }

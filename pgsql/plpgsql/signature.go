@@ -101,6 +101,8 @@ var triggerVariables = []variable{
 	{name: "tg_table_schema", typ: Type{types.NameOID, -1}},
 	{name: "tg_nargs", typ: Type{types.Int4OID, -1}},
 	{name: "tg_argv", typ: Type{types.TextArrayOID, -1}},
+	{name: "new\x00xmin", typ: Type{types.XidOID, -1}}, // no function can spell these
+	{name: "old\x00xmin", typ: Type{types.XidOID, -1}},
 }
 
 // arguments declares the variables that a function has from its signature. (do_compile)

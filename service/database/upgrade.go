@@ -13,6 +13,7 @@ import (
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/databases"
 	"polyreme/sqlfsm/replay"
+	"polyreme/sqlfsm/sqlite"
 )
 
 // Upgrader brings the system catalogs of all databases up to this release, those of closed ones and
@@ -56,13 +57,14 @@ func (u Upgrader) Upgrade(ctx context.Context, apply func(*raftlog.Entry) error)
 		}
 		others = slices.DeleteFunc(slices.Clone(others), func(f catalog.File) bool { return done[f.Database] || isLoading(f) })
 		if len(others) == 0 {
-			return true, inDatabase(0, apply(first))
+			if changed, err := u.versionRows(ctx, 0, apply); err != nil {
+				return false, err
+			} else if !changed {
+				return true, inDatabase(0, apply(first))
+			}
 		}
 		for _, file := range others {
-			e, _, err := u.plan(ctx, file.Database)
-			if e != nil {
-				err = inDatabase(file.Database, apply(e))
-			}
+			err := u.upgradeOther(ctx, file.Database, apply)
 			if errors.Is(err, databases.ErrDropped) { // or not there yet: the next list tells
 				break
 			} else if err != nil {
@@ -71,6 +73,39 @@ func (u Upgrader) Upgrade(ctx context.Context, apply func(*raftlog.Entry) error)
 			done[file.Database] = true
 		}
 	}
+}
+
+// upgradeOther upgrades a database other than the first.
+func (u Upgrader) upgradeOther(ctx context.Context, database uint32, apply func(*raftlog.Entry) error) error {
+	if _, err := u.versionRows(ctx, database, apply); err != nil {
+		return err
+	}
+	e, _, err := u.plan(ctx, database)
+	if e == nil {
+		return err
+	}
+	return inDatabase(database, apply(e))
+}
+
+// versionRows gives apply the entries of replay.VersionRows for a database, and tells whether there was any.
+func (u Upgrader) versionRows(ctx context.Context, database uint32, apply func(*raftlog.Entry) error) (changed bool, err error) {
+	for ; u.Machine.Version().Has(raftlog.RowVersions); changed = true {
+		var e *raftlog.Entry
+		err := u.with(database, func(f *databases.File) error {
+			return f.Read(ctx, func(conn *sqlite.Conn) (err error) {
+				e, err = replay.VersionRows(conn, f.PreparedRelations())
+				return err
+			})
+		})
+		if e == nil {
+			return changed, err
+		}
+		e.Database, e.Moment.Time = database, raftlog.Microseconds(time.Now())
+		if err := apply(e); err != nil {
+			return changed, inDatabase(database, err)
+		}
+	}
+	return false, nil
 }
 
 // Pending tells whether the system catalogs on this node are those of an older release.

@@ -113,20 +113,28 @@ func (e event) place() place {
 // newPlace is where the row is after an INSERT or UPDATE.
 func (e event) newPlace() place {
 	at := e.place()
-	if e.Relation.RowIDPrimaryKey() != nil {
-		at.row = e.shown(false).RowID
+	if key := e.Relation.RowIDPrimaryKey(); key != nil && e.Event != catalog.OnDelete {
+		at.row = e.frame[e.New(slices.Index(e.Columns, key))].Int64()
 	}
 	return at
 }
 
+// newVersion is the version that an INSERT or UPDATE gives its row, or NULL.
+func (r *run) newVersion(e event) types.Value {
+	if !e.Relation.Versioned {
+		return types.Value{}
+	}
+	return types.IntValue(r.tx.RowVersion())
+}
+
 // shown is the row that the clauses of the statement see: the new one, unless there is none or the old one is asked for.
-func (e event) shown(old bool) exec.Row {
+func (r *run) shown(e event, old bool) exec.Row {
 	both := e.row()
 	row := exec.Row{Values: both.New, Table: uint32(e.frame[plan.SlotTable].Int64()), RowID: e.frame[plan.SlotPlace].Int64(), Found: e.Event != catalog.OnInsert}
 	if old || both.New == nil {
-		row.Values = both.Old
-	} else if key := e.Relation.RowIDPrimaryKey(); key != nil {
-		row.RowID = both.New[slices.Index(e.Columns, key)].Int64()
+		row.Values, row.Version = both.Old, e.frame[plan.SlotVersion]
+	} else {
+		row.RowID, row.Version = e.newPlace().row, r.newVersion(e)
 	}
 	return row
 }
@@ -136,6 +144,7 @@ func (r *run) Write(t exec.Turn, old exec.Row, new []types.Value) (err error) {
 	c := r.stage.Changes[t.Change]
 	e := event{eventKind: eventKind{RowChange: c, acted: r.acting}, frame: make(frame, c.Slots), turn: t, line: r.portal.Line()}
 	e.frame[plan.SlotTable] = types.IntValue(int64(cmp.Or(old.Table, c.Relation.OID)))
+	e.frame[plan.SlotVersion] = old.Version
 	if copy(e.frame[c.Old(0):], old.Values); c.Event != catalog.OnDelete {
 		copy(e.frame[c.New(0):], new)
 		e.clearGenerated()
@@ -282,7 +291,7 @@ func (r *run) done(e event) error {
 	if e.Counts {
 		r.result.Changed++
 	}
-	row, old := e.shown(false), e.shown(true)
+	row, old := r.shown(e, false), r.shown(e, true)
 	if row.RowID <= 0 && e.Relation.RowIDPrimaryKey() == nil && (row.Found || e.ShowsRowID) {
 		row.RowID = r.tx.RowAt(row.Table, row.RowID)
 		old.RowID = row.RowID
@@ -312,7 +321,7 @@ func (r *run) checkRow(e event, when plan.CheckTime) error {
 		if e.Checks[i].When != when {
 			continue
 		}
-		if allowed, err := e.turn.Passes(i, e.shown(when == plan.WhenFound)); err != nil {
+		if allowed, err := e.turn.Passes(i, r.shown(e, when == plan.WhenFound)); err != nil {
 			return err
 		} else if !allowed {
 			return e.Checks[i].Violation(e.RowChange, e.row().New, r.tx.ValueEnv(r.plan.Catalog))

@@ -279,6 +279,9 @@ func (r *run) data(t *plan.RowTrigger, e event) *plpgsql.Trigger {
 		Name: t.Name, When: t.Type.Timing(), Level: t.Type.Level(), Operation: e.Event.Operation(), Args: t.Args,
 		Relation: e.Relation.OID, Schema: e.Relation.SchemaName, Table: e.Relation.Name, Fields: of.fields, Old: row.Old, New: row.New,
 	}
+	if e.frame != nil {
+		data.OldVersion, data.NewVersion = e.frame[plan.SlotVersion], r.newVersion(e)
+	}
 	if t.OldTable != "" {
 		data.Transitions = append(data.Transitions, plpgsql.Transition{Name: t.OldTable, Rows: of.tables[0]})
 	}

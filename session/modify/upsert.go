@@ -30,7 +30,7 @@ func (r *run) rivalOf(e event, found []types.Value) event {
 
 // resolve gives such a row its new values, and tells whether DO UPDATE wants it.
 func (r *run) resolve(rival, e event) (updates bool, err error) {
-	old, excluded := rival.shown(true), e.shown(false)
+	old, excluded := r.shown(rival, true), r.shown(e, false)
 	if updates, err = rival.turn.Updates(old, excluded); err != nil || !updates {
 		return false, err
 	}

@@ -13,6 +13,25 @@ import (
 // NeedsUpgrade tells whether the database that conn sees is of an older release.
 func NeedsUpgrade(conn *sqlite.Conn) bool { return catalog.NeedsUpgrade(queryOn(conn)) }
 
+// VersionRows returns the next entry that gives the tables of an older database the versions of their rows, or nil if all have them.
+// These entries come before that of Upgrade. The tables in except are left as they are.
+func VersionRows(conn *sqlite.Conn, except []uint32) (*raftlog.Entry, error) {
+	if !NeedsUpgrade(conn) {
+		return nil, nil
+	}
+	v, err := catalog.NextVersioning(queryOn(conn), except)
+	if v == nil {
+		return nil, err
+	}
+	e := &raftlog.Entry{ChangesSchema: true}
+	for _, t := range v.Tables {
+		e.Dependencies = append(e.Dependencies, raftlog.Dependency{Relation: t.OID, Version: raftlog.SchemaVersion(t.Version)})
+		e.Operations = append(e.Operations, raftlog.Operation{Kind: raftlog.OpDefineTable, SQL: t.Definition, Params: []types.Value{types.TextValue(t.Physical)}})
+	}
+	addOperations(e, v.Ops)
+	return e, nil
+}
+
 // Upgrade returns the entry that brings the database that conn sees up to this release, or nil if
 // it is. The rows are in the entry, so that all nodes get the same. It also returns the other
 // databases of the cluster: the entry is not applied if there is one more by then.

@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
@@ -48,14 +49,14 @@ func RowOperations(of *plan.RowChange, rows []Row, rowAt func(place int64) int64
 }
 
 // assigned appends the numbers of the columns that get a value. An UPDATE assigns only what differs, since SQLite checks each foreign key
-// that is assigned. If nothing differs it assigns a column that is in no constraint, where there is one.
+// that is assigned. If nothing differs in a table without versions, it assigns a column that is in no constraint, where there is one.
 func (r *Row) assigned(of *plan.RowChange, columns []int) []int {
 	for i := range r.New {
 		if r.Old == nil || !r.Old[i].Identical(r.New[i]) {
 			columns = append(columns, i)
 		}
 	}
-	if len(columns) > 0 || len(r.New) == 0 {
+	if len(columns) > 0 || len(r.New) == 0 || of.Relation.Versioned {
 		return columns
 	}
 	return append(columns, max(0, slices.IndexFunc(of.Columns, func(c *catalog.Column) bool {
@@ -80,6 +81,9 @@ func (r *Row) operation(of *plan.RowChange, assigned []int, statement int) raftl
 	}
 	for i := range r.Hidden {
 		columns, values = append(columns, of.Hidden[i].Physical), append(values, "?")
+	}
+	if of.Relation.Versioned {
+		columns, values = append(columns, catalog.VersionColumn), append(values, emit.NewVersionSQL)
 	}
 	switch {
 	case r.Old == nil:

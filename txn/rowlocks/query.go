@@ -41,11 +41,11 @@ func Checks(p *plans.Plan, statement int, items []locks.Item) (checks []raftlog.
 	items = slices.Compact(items)
 	for i, it := range items {
 		if i == 0 || group(items[i-1], it) != 0 {
-			what := "*"
+			table := p.Catalog.RelationByOID(it.Key.Relation)
+			sql := rowText(table)
 			if it.Mode == locks.ForKeyShare {
-				what = "1"
+				sql = "SELECT 1 FROM " + table.Physical + " WHERE rowid = ?1"
 			}
-			sql := "SELECT " + what + " FROM " + p.Catalog.RelationByOID(it.Key.Relation).Physical + " WHERE rowid = ?1"
 			checks, tables = append(checks, p.Validated(statement, sql, nil)), append(tables, it.Key.Relation)
 		}
 		check := &checks[len(checks)-1]

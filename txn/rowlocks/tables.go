@@ -43,6 +43,9 @@ func Copy(from *sqlite.Conn, r *catalog.Relation, bytes int64) ([]raftlog.Operat
 	for _, c := range r.HiddenColumns() {
 		columns = append(columns, c.Physical)
 	}
+	if r.Versioned {
+		columns = append(columns, catalog.VersionColumn)
+	}
 	list := strings.Join(columns, ", ")
 	insert := raftlog.Operation{
 		Kind: raftlog.OpChangeRow, Table: r.Physical, Inserts: true, Moves: true,

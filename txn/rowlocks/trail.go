@@ -149,17 +149,25 @@ func sameKeys(r *catalog.Relation, was, is []types.Value) bool {
 // rowTexts keeps the query for the columns of a row, by table.
 type rowTexts map[uint32]string
 
-// of returns that of a table. A constant follows the columns, since a table may have none.
+// of returns that of a table.
 func (texts rowTexts) of(cat *catalog.Catalog, table uint32) string {
 	if texts[table] == "" {
-		r := cat.RelationByOID(table)
-		var columns []string
-		for _, c := range r.LiveColumns() {
-			columns = append(columns, c.Physical)
-		}
-		texts[table] = "SELECT " + strings.Join(append(columns, "1"), ", ") + " FROM " + r.Physical + " WHERE rowid = ?1"
+		texts[table] = rowText(cat.RelationByOID(table))
 	}
 	return texts[table]
+}
+
+// rowText is the query for the columns of a row, and then its version or NULL.
+func rowText(r *catalog.Relation) string {
+	var columns []string
+	for _, c := range r.LiveColumns() {
+		columns = append(columns, c.Physical)
+	}
+	version := "NULL"
+	if r.Versioned {
+		version = catalog.VersionColumn
+	}
+	return "SELECT " + strings.Join(append(columns, version), ", ") + " FROM " + r.Physical + " WHERE rowid = ?1"
 }
 
 // rowOf returns the values that a query by rowid gives, nil for no row.

@@ -55,7 +55,8 @@ func staysSame(r *catalog.Relation, was, is map[string]types.Value) bool {
 			return false
 		}
 	}
-	return true
+	version, has := was[catalog.VersionColumn]
+	return !has || version.Identical(is[catalog.VersionColumn])
 }
 
 // storedRow returns the values of a row in one state by column, nil if it is not there.

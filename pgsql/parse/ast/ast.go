@@ -74,8 +74,8 @@ type Variable struct {
 	Type    uint32 // OID of its type; for a row 0 where that has no name
 	Typmod  int32  // of that type
 	Fields  []Variable
-	Null    bool // the row is NULL, not one of NULLs
-	Version bool // the name means xmin of the row
+	Null    bool      // the row is NULL, not one of NULLs
+	Version *Variable // where the name means xmin of the row: its stored version, which is NULL in a table without versions
 	// Collate is the name of the collation that it is declared with. Without one it has Collation, an OID; 0 is the default.
 	Collate   []string
 	Collation uint32

@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -235,7 +236,7 @@ func (g *groupCheck) fail(v *tree.Var) {
 	if v.Entry == g.q.Sets {
 		g.a.fail(v.Pos, pgerr.Unsupported("a set-returning function within a key of GROUP BY is not supported outside of that key").WithHint(setHint))
 	}
-	name := v.Entry.Alias + "." + v.Entry.Columns[v.Col].Name
+	name := v.Entry.Alias + "." + cmp.Or(v.Entry.Columns[v.Col].Name, v.Entry.Columns[v.Col].SystemName())
 	if v.Entry.Alias == "" {
 		name = v.Entry.Columns[v.Col].Name
 	}

@@ -28,8 +28,9 @@ func (a *Analyzer) variable(s *Scope, ref *ast.ColumnRef) tree.Expr {
 	if err != nil {
 		a.fail(-1, pgerr.From(err))
 	}
-	if v.Version {
-		return tree.VersionOf(a.variableValue(v, ref.Pos()).(*tree.Row).Args, ref.Pos())
+	if v.Version != nil {
+		versions := []tree.Expr{a.variableValue(v.Version, ref.Pos()), tree.VersionOf(a.variableValue(v, ref.Pos()).(*tree.Row).Args, ref.Pos())}
+		return &tree.Template{Base: tree.Typed(types.XidOID, -1, ref.Pos()), SQL: "coalesce($1, $2)", Args: versions, Lax: true}
 	} else if v.Null && v.Type != 0 && !types.IsRow(types.OID(v.Type)) {
 		return &tree.Const{Base: tree.Typed(types.OID(v.Type), -1, ref.Pos())}
 	} else if v.Null && !ref.Star {

@@ -14,6 +14,7 @@ import (
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 )
 
 const columnsMax = 1600 // MaxHeapAttributeNumber
@@ -111,7 +112,9 @@ func (d *Planner) freeRowTypeName(schema *catalog.Schema, name string) {
 
 func (d *Planner) newTable(schema *catalog.Schema, name string) *newTable {
 	d.freeRowTypeName(schema, name)
-	return &newTable{Planner: d, r: d.Edit.NewTable(schema, name, d.names.Role().OID), schema: schema}
+	r := d.Edit.NewTable(schema, name, d.names.Role().OID)
+	r.Versioned = d.names.Options.Format.Has(raftlog.RowVersions)
+	return &newTable{Planner: d, r: r, schema: schema}
 }
 
 // serialType returns the integer type that a serial pseudo-type stands for.

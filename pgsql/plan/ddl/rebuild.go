@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
+	"polyreme/raftlog"
 )
 
 // finish emits what the actions noted.
@@ -80,6 +81,7 @@ func (t *alteration) rebuild() {
 	if itself { // it has no index on the key yet, without which SQLite refuses rows
 		t.add(emit.Op{Step: emit.CheckNoKeys})
 	}
+	t.r.Versioned = t.names.Options.Format.Has(raftlog.RowVersions)
 	name := "n" + strings.TrimPrefix(t.r.Physical, "t")
 	valid := *t.r // the rows may violate the others
 	valid.Constraints = slices.DeleteFunc(slices.Clone(t.r.Constraints), func(k *catalog.Constraint) bool { return !k.Validated })
@@ -121,6 +123,9 @@ func (t *alteration) copySQL(name string) string {
 	}
 	for _, h := range t.r.HiddenColumns() {
 		into, from = append(into, h.Physical), append(from, cmp.Or(t.hidden[h.Physical], h.Physical))
+	}
+	if t.r.Versioned {
+		into, from = append(into, catalog.VersionColumn), append(from, emit.NewVersionSQL)
 	}
 	return "INSERT INTO " + name + " (" + strings.Join(into, ", ") + ") SELECT " + strings.Join(from, ", ") +
 		" FROM " + t.old.Physical + " ORDER BY " + t.old.RowID

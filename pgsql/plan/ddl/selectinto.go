@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -137,5 +138,9 @@ func (d *Planner) fill(rel *catalog.Relation, q *tree.Query) *Fill {
 	if columns == nil { // SQLite numbers the rows
 		columns, rows.Targets = []string{catalog.RowIDColumn}, []tree.Target{{X: &tree.Const{Base: tree.Typed(types.Int8OID, -1, -1)}}}
 	}
-	return &Fill{rows, "INSERT INTO " + rel.Physical + "(" + strings.Join(columns, ", ") + ") VALUES (?" + strings.Repeat(", ?", len(columns)-1) + ")"}
+	values := "?" + strings.Repeat(", ?", len(columns)-1)
+	if rel.Versioned {
+		columns, values = append(columns, catalog.VersionColumn), values+", "+emit.NewVersionSQL
+	}
+	return &Fill{rows, "INSERT INTO " + rel.Physical + "(" + strings.Join(columns, ", ") + ") VALUES (" + values + ")"}
 }

@@ -45,6 +45,9 @@ func (d *Planner) tableSQL(r *catalog.Relation, name string) string {
 	for _, h := range r.HiddenColumns() {
 		b = append(b, ", "+h.Physical+" "+types.StrictDecl(h.Type)...)
 	}
+	if r.Versioned {
+		b = append(b, ", "+catalog.VersionColumnSQL...)
+	}
 	for _, c := range r.Columns {
 		if c.IsVirtual() && c.NotNull && !OnClient(d.analyzer, r, c.Default) {
 			b = append(b, ", CONSTRAINT "+c.NotNullCheck()+" CHECK ("+d.physicalCondition(r, c.HasValue())+")"...)

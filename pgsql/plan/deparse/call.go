@@ -1,6 +1,7 @@
 package deparse
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -20,7 +21,7 @@ func (p *deparser) variable(x *tree.Var) {
 		if x.Entry.Kind == tree.TriggerEntry {
 			p.s(x.Entry.Alias, ".")
 		}
-		p.s(catalog.QuoteIdent(x.Entry.Columns[x.Col].Name))
+		p.s(catalog.QuoteIdent(cmp.Or(x.Entry.Columns[x.Col].Name, x.Entry.Columns[x.Col].SystemName())))
 		return
 	}
 	if q := p.query.calls[x.Entry]; q != nil {
@@ -35,8 +36,8 @@ func (p *deparser) variable(x *tree.Var) {
 	switch {
 	case x.Entry.Columns[x.Col].Spread && len(x.Entry.Columns) == 1:
 		p.s(catalog.QuoteIdent(it.alias), ".*")
-	case x.Entry.Columns[x.Col].IsTableOID():
-		p.column(it, tree.TableOIDColumn)
+	case x.Entry.Columns[x.Col].SystemName() != "":
+		p.column(it, x.Entry.Columns[x.Col].SystemName())
 	case !ok || at >= len(it.known):
 		p.hiddenField(x)
 	default:

@@ -428,8 +428,8 @@ func (p *deparser) target(t *tree.Target, i int, c queryContext) {
 	}
 	if r, at, ok := place(x); ok && p.query.names[r] != nil {
 		known = p.query.names[r].known[at].name
-	} else if v, ok := x.(*tree.Var); ok && v.Entry.Columns[v.Col].IsTableOID() {
-		known = tree.TableOIDColumn
+	} else if v, ok := x.(*tree.Var); ok && v.Entry.Columns[v.Col].SystemName() != "" {
+		known = v.Entry.Columns[v.Col].SystemName()
 	}
 	if _, column := p.joinColumn(x); column != "" {
 		known = column

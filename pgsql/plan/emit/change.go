@@ -8,6 +8,9 @@ import (
 	"polyreme/pgsql/plan/tree"
 )
 
+// NewVersionSQL is the value that a write gives catalog.VersionColumn.
+const NewVersionSQL = builtin.NewVersion + "()"
+
 // Insert writes INSERT.
 func Insert(c *tree.Common, i *tree.Insert) Op {
 	e := newEmitter(c)
@@ -23,32 +26,25 @@ func (e *emitter) insert(i *tree.Insert) {
 	e.name(i.Target.Relation.Physical)
 	e.s(" AS ")
 	e.alias(i.Target)
-	if len(i.Columns) == 0 {
-		e.insertNothing(i)
-	} else {
-		e.columnList(i.Columns)
-		e.insertSource(i)
-	}
+	e.columnList(i)
+	e.insertSource(i)
 	if i.Conflict != nil {
 		e.conflict(i)
 	}
 	e.writeReturning(i.Target, i.Returning)
 }
 
-// insertNothing writes rows whose columns are all NULL: SQLite numbers the hidden row id.
-func (e *emitter) insertNothing(i *tree.Insert) {
-	e.s("(rid) ")
-	e.s("VALUES (NULL)")
-	for range len(i.Rows) - 1 {
-		e.s(", (NULL)")
-	}
-}
-
-func (e *emitter) columnList(columns []*catalog.Column) {
+func (e *emitter) columnList(i *tree.Insert) {
 	e.s("(")
-	for i, c := range columns {
-		e.comma(i)
+	for n, c := range i.Columns {
+		e.comma(n)
 		e.name(c.Physical)
+	}
+	if len(i.Columns) == 0 { // SQLite numbers the rows
+		e.s(catalog.RowIDColumn)
+	}
+	if i.Target.Relation.Versioned {
+		e.s(", ", catalog.VersionColumn)
 	}
 	e.s(") ")
 }
@@ -70,6 +66,12 @@ func (e *emitter) storedList(i *tree.Insert, row []tree.Expr) {
 		e.comma(n)
 		e.storedValue(i.Target.Relation, i.Columns[n], x)
 	}
+	if len(i.Columns) == 0 {
+		e.s("NULL")
+	}
+	if i.Target.Relation.Versioned {
+		e.s(", ", NewVersionSQL)
+	}
 }
 
 // conflict writes ON CONFLICT.
@@ -83,16 +85,7 @@ func (e *emitter) conflict(i *tree.Insert) {
 	}
 	e.s(" DO UPDATE SET ")
 	defer e.anchored(anchorIn(i.Target))()
-	for n, set := range c.Set {
-		e.comma(n)
-		e.name(set.Column.Physical)
-		e.s(" = ")
-		e.expr(set.X)
-	}
-	for _, column := range rechecked(i.Target, c.Set) {
-		e.s(", ", column.Physical, " = ")
-		e.expr(tree.VarOf(i.Target, column.Num))
-	}
+	e.assignments(i.Target, c.Set)
 	once := len(i.Rows) != 1
 	if once {
 		// SQLite would update a row again that the statement has inserted or updated.
@@ -159,15 +152,23 @@ func (e *emitter) update(c *tree.Change) {
 	e.s("UPDATE ")
 	e.table(c.Target)
 	e.s(" SET ")
-	for i, v := range c.Set {
+	e.assignments(c.Target, c.Set)
+}
+
+// assignments writes what follows SET.
+func (e *emitter) assignments(target *tree.Entry, set []tree.Assignment) {
+	for i, v := range set {
 		e.comma(i)
 		e.name(v.Column.Physical)
 		e.s(" = ")
 		e.expr(v.X)
 	}
-	for _, column := range rechecked(c.Target, c.Set) {
+	for _, column := range rechecked(target, set) {
 		e.s(", ", column.Physical, " = ")
-		e.expr(tree.VarOf(c.Target, column.Num))
+		e.expr(tree.VarOf(target, column.Num))
+	}
+	if target.Relation.Versioned {
+		e.s(", ", catalog.VersionColumn, " = ", NewVersionSQL)
 	}
 }
 

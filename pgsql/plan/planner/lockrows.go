@@ -106,6 +106,11 @@ func (m *rowMark) columns() map[uint32][]expr.Slot {
 		for _, column := range table.LiveColumns() {
 			all[table.OID] = append(all[table.OID], m.entry.slotOf(table, column))
 		}
+		version := expr.Discard
+		if at := slices.IndexFunc(m.entry.Columns, func(c tree.Column) bool { return c.IsVersion() }); at >= 0 {
+			version = m.entry.first + expr.Slot(at)
+		}
+		all[table.OID] = append(all[table.OID], version)
 	}
 	return all
 }

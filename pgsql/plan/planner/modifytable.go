@@ -22,8 +22,8 @@ type modifyTable struct {
 	actions []*action
 	clause  *expr.Expr
 
-	old          []*expr.Expr
-	table, rowid *expr.Expr
+	old                   []*expr.Expr
+	table, rowid, version *expr.Expr
 
 	row, excluded exec.RowSlots
 	before, after exec.RowSlots
@@ -95,7 +95,7 @@ func slotsOfRow(row exec.RowSlots) []expr.Slot {
 	if row.Table == expr.Discard {
 		return nil
 	}
-	return append([]expr.Slot{row.Table, row.RowID, row.Found}, row.Columns...)
+	return append([]expr.Slot{row.Table, row.RowID, row.Version, row.Found}, row.Columns...)
 }
 
 // computing notes an expression of the operator, which may be nil, and returns it.
@@ -152,6 +152,7 @@ func (r *modifyTable) bindOld(p *planner, columns []*catalog.Column) {
 	}
 	mark := p.bindMark(w.Mark, expr.Node(expr.Case, types.Int8OID, append(arms, expr.Null)...))
 	r.table, r.rowid = r.computing(mark.table), r.computing(p.bind(w.Mark.RowID))
+	r.version = r.computing(p.bindOrNil(w.Mark.Version))
 	r.locks = &lockRows{input: r.input, marks: []rowMark{mark}, noSource: p.bindOrNil(w.NoSource)}
 }
 
@@ -192,12 +193,14 @@ func (r *modifyTable) bindChecks(p *planner, a *action) {
 // bindWritten gives the columns of an entry the slots in which the operator shows a row.
 func (p *planner) bindWritten(r *tree.Entry, columns []*catalog.Column) exec.RowSlots {
 	virtualColumns(r)
-	row := exec.RowSlots{Table: p.newSlot(), RowID: p.newSlot(), Found: p.newSlot()}
+	row := exec.RowSlots{Table: p.newSlot(), RowID: p.newSlot(), Version: p.newSlot(), Found: p.newSlot()}
 	row.Columns, _ = p.newColumns(len(columns), func(i int) types.OID { return columns[i].Type })
 	p.bindEntry(r, &binding{columns: make([]*expr.Expr, len(r.Columns)), make: func(i int) *expr.Expr {
 		switch c := &r.Columns[i]; {
 		case c.IsTableOID():
 			return expr.ColumnAt(row.Table, c.OID)
+		case c.IsVersion():
+			return expr.ColumnAt(row.Version, c.OID)
 		case c.Hidden && c.Physical == tree.FoundColumn:
 			return expr.ColumnAt(row.Found, c.OID)
 		case c.Hidden && (c.Physical == storage.RowID || c.Presence):
@@ -232,6 +235,7 @@ func (r *modifyTable) plan(p *planner, req request) *path {
 		node.Input = r.buildInput(s, in, need.Union(readsOf(r.computed)))
 		defer p.computingFor(in.rows)()
 		node.Clause, node.Old, node.Table, node.RowID = s.eval(r.clause), s.evals(r.old), s.eval(r.table), s.eval(r.rowid)
+		node.Version = s.eval(r.version)
 		for _, a := range r.actions {
 			node.Actions = append(node.Actions, *a.build(s))
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/plan/tree"
@@ -148,7 +149,7 @@ func (p *planner) labelColumns(l *label, r *tree.Entry) {
 		}
 		c := &l.entry.Columns[i]
 		if c.Hidden && c.Name == "" {
-			c.Name = map[string]string{storage.RowID: "ctid", tree.TableOIDColumn: "tableoid"}[c.Physical]
+			c.Name = map[string]string{storage.RowID: "ctid", tree.TableOIDColumn: "tableoid", catalog.VersionColumn: "xmin"}[c.Physical]
 		}
 		c.Name = cmp.Or(c.Name, "column"+strconv.Itoa(i+1))
 		if x != nil && x.Kind == expr.Column {

@@ -3,6 +3,7 @@ package tree
 import (
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 )
 
@@ -54,14 +55,40 @@ func Found(r *Entry) Expr {
 	return NewVar(r, at, -1)
 }
 
-// VersionOf is RowVersion of a row with these values.
+// StoredVersion is catalog.VersionColumn of an entry's rows. It is nil unless all its tables have that.
+func StoredVersion(r *Entry) Expr {
+	if !r.Relation.Versioned || slices.ContainsFunc(r.Family, func(t *catalog.Relation) bool { return !t.Versioned }) {
+		return nil
+	}
+	return HiddenVar(r, catalog.VersionColumn, types.XidOID)
+}
+
+// IsVersion tells whether the column is catalog.VersionColumn.
+func (c *Column) IsVersion() bool { return c.Hidden && c.Physical == catalog.VersionColumn }
+
+// SystemName returns the name of the system column that a hidden column is, or "".
+func (c *Column) SystemName() string {
+	switch {
+	case c.IsTableOID(), c.IsVersion():
+		return c.Physical
+	case c.Hidden && c.Physical == "rowid" && c.OID == types.TidOID:
+		return "ctid"
+	}
+	return ""
+}
+
+// VersionOf is RowVersion of a row with these values, in a table without versions.
 func VersionOf(columns []Expr, pos int) Expr {
 	return &Template{Base: Typed(types.XidOID, -1, pos), SQL: "pg_row_version($1)", Args: []Expr{&Row{Base: Typed(types.RecordOID, -1, pos), Args: columns}}}
 }
 
 // RowVersion is xmin: programs compare it to find out whether a row is still as they have read
-// it. So a number for its content does, where PostgreSQL has that of the transaction.
+// it. In a table of an earlier format a number for the row's content stands in for it.
 func RowVersion(r *Entry, pos int) Expr {
+	if v, stored := StoredVersion(r).(*Var); stored {
+		v.Pos = pos
+		return v
+	}
 	var columns []Expr
 	for i := range r.Columns {
 		if c := &r.Columns[i]; c.Virtual != nil { // as a trigger sees it

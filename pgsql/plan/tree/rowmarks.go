@@ -26,6 +26,8 @@ type RowMark struct {
 
 	// Changes tells that the statement is about to change the rows.
 	Changes bool
+	// Version is the StoredVersion of such rows, or nil.
+	Version Expr
 	// ByPlace tells that it names them by ctid. PostgreSQL gives a changed row another one, so that the row counts no more.
 	ByPlace bool
 }
