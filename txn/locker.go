@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/txn/overlay"
 	"polyreme/txn/plans"
@@ -314,6 +315,7 @@ func (k *locking) revise() error {
 				return err
 			case differs && (k.own != nil && k.own[i] || k.Marks[k.marks[i]].ByPlace):
 				c.Verdict = exec.Dropped
+			case differs && k.rows[i].Changes && now.RowID == k.rows[i].Key.Row && k.isOwn(now): // the write finds out, as it does without a wait
 			case differs || c.Revised:
 				if versions == nil {
 					versions = make([]*exec.Version, len(k.Marks))
@@ -328,6 +330,11 @@ func (k *locking) revise() error {
 		}
 	}
 	return nil
+}
+
+// isOwn tells whether the transaction itself has written a version of a row.
+func (k *locking) isOwn(v exec.Version) bool {
+	return v.Values != nil && v.Values[len(v.Values)-1].Identical(types.IntValue(k.tx.RowVersion()))
 }
 
 // within runs a part of the query.
