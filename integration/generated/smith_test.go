@@ -32,11 +32,19 @@ func (r *run) askSmith(seed, statements int) {
 	}
 }
 
-// failsAlike tells whether a statement fails on PostgreSQL with a message. PostgreSQL, too, has XX000 for an OID of nothing, if its
-// plan makes the call that is given the OID.
+// badArguments has the beginnings of some messages that end with an argument, and a call that fails for that argument. PostgreSQL, too,
+// has XX000 for these, if its plan makes the call and the argument is the same there.
+var badArguments = map[string]string{
+	"cache lookup failed for text search configuration ": "SELECT to_tsvector(%s::oid::regconfig, 'a')",
+	"unrecognized objtype abbreviation: ":                "SELECT acldefault($$%s$$, 0)",
+}
+
+// failsAlike tells whether a statement fails on PostgreSQL with a message.
 func (r *run) failsAlike(statement, message string) bool {
-	if strings.HasPrefix(message, "cache lookup failed for text search configuration") {
-		statement = "SELECT to_tsvector(" + strings.TrimPrefix(message, "cache lookup failed for text search configuration") + "::oid::regconfig, 'a')"
+	for beginning, call := range badArguments { // in any order: one fits at most
+		if argument, fits := strings.CutPrefix(message, beginning); fits {
+			statement = fmt.Sprintf(call, argument)
+		}
 	}
 	theirs := r.connect(r.oracle, "generated")
 	theirs.must("SET statement_timeout = '5s'; BEGIN")
