@@ -1,4 +1,6 @@
 -- xmin changes with each transaction that writes a row, also where the values stay the same.
+CREATE SCHEMA tr_row_versions;
+SET search_path TO tr_row_versions;
 CREATE TABLE t (id int PRIMARY KEY, n int);
 CREATE TABLE seen (version text);
 CREATE FUNCTION is_new(version xid) RETURNS bool LANGUAGE sql AS $$
@@ -27,6 +29,8 @@ SELECT id FROM t ORDER BY id FOR UPDATE;
 ALTER TABLE t ADD COLUMN later int DEFAULT 7;
 SELECT id, is_new(xmin), later FROM t ORDER BY id;
 ALTER TABLE t DROP COLUMN later, ALTER n TYPE numeric;
+SELECT id, is_new(xmin) FROM t ORDER BY id;
+ALTER TABLE t ALTER n TYPE numeric USING n * 1;
 SELECT id, is_new(xmin) FROM t ORDER BY id;
 -- Of two writers that have read the same version, only the first gets through.
 SELECT xmin AS read FROM t WHERE id = 1 \gset
@@ -78,3 +82,5 @@ BEGIN
 END $$;
 CREATE TRIGGER compares AFTER UPDATE ON p FOR EACH ROW EXECUTE FUNCTION compares();
 UPDATE p SET v = v WHERE v = 'b';
+SET client_min_messages TO warning;
+DROP SCHEMA tr_row_versions CASCADE;

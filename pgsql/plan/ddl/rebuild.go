@@ -29,6 +29,9 @@ func (t *alteration) finish() {
 		return
 	}
 	if len(t.update) > 0 {
+		if t.r.Versioned {
+			t.update = append(t.update, catalog.VersionColumn+" = "+emit.NewVersionSQL)
+		}
 		t.add(emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + strings.Join(t.update, ", "), Verb: emit.VerbFirst, Builds: t.r.Physical})
 	}
 	for _, op := range t.native {
