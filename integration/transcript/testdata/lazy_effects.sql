@@ -1,4 +1,6 @@
 -- A cursor, a loop and SELECT INTO have the effects only of the rows that they are asked for.
+CREATE SCHEMA tr_lazy_effects;
+SET search_path TO tr_lazy_effects;
 CREATE SEQUENCE s;
 CREATE TABLE t (id int PRIMARY KEY, v int);
 INSERT INTO t SELECT i, 0 FROM generate_series(1, 100) i;
@@ -98,3 +100,5 @@ FETCH 1 stays;
 UPDATE t SET v = 77;
 FETCH 2 stays;
 ROLLBACK;
+SET client_min_messages TO warning;
+DROP SCHEMA tr_lazy_effects CASCADE;

@@ -1,4 +1,6 @@
 -- tableoid is a column: children and copies of a table have their own, and an outer join makes it NULL.
+CREATE SCHEMA tr_tableoid;
+SET search_path TO tr_tableoid;
 CREATE TABLE p (a int, CONSTRAINT not_p2 CHECK (tableoid::regclass::text <> 'p2')) PARTITION BY LIST (a);
 CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1);
 CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2);
@@ -25,7 +27,7 @@ CREATE VIEW of_one AS SELECT tableoid, a FROM h2 WHERE h2.tableoid > 0;
 CREATE VIEW of_family AS SELECT tableoid, b FROM h WHERE tableoid > 0;
 SELECT pg_get_viewdef('of_one'), pg_get_viewdef('of_family');
 CREATE POLICY some_rows ON h2 USING (tableoid > 0);
-SELECT qual FROM pg_policies;
+SELECT qual FROM pg_policies WHERE schemaname = current_schema;
 SELECT n, h2.tableoid::regclass FROM generate_series(2, 3) n LEFT JOIN h2 ON a = n ORDER BY 1;
 SELECT tableoid::regclass FROM h2 GROUP BY o;
 SELECT tableoid::regclass, count(*) FROM h2 GROUP BY tableoid;
@@ -33,3 +35,5 @@ SELECT tableoid::regclass, a FROM h2 GROUP BY a ORDER BY a;
 SELECT tableoid::regclass, a FROM h2 WHERE a = 3 FOR UPDATE;
 EXPLAIN (COSTS OFF) SELECT tableoid FROM h2 WHERE o > 0;
 DELETE FROM h2 WHERE a = 3 RETURNING tableoid::regclass;
+SET client_min_messages TO warning;
+DROP SCHEMA tr_tableoid CASCADE;

@@ -1,4 +1,6 @@
 -- ON CONFLICT DO UPDATE and the other parts of its statement change a row only once between them.
+CREATE SCHEMA tr_with_upserts;
+SET search_path TO tr_with_upserts;
 CREATE TABLE by_number (k int PRIMARY KEY, v int);
 CREATE TABLE by_name (k text PRIMARY KEY, v int);
 INSERT INTO by_number VALUES (1, 0);
@@ -13,3 +15,5 @@ WITH w AS (INSERT INTO by_name VALUES ('a', 5) ON CONFLICT (k) DO UPDATE SET k =
 WITH w AS (INSERT INTO by_name VALUES ('c', 1) RETURNING v) INSERT INTO by_name SELECT 'z', v FROM w ON CONFLICT (k) DO UPDATE SET v = 3;
 SELECT * FROM by_number ORDER BY k;
 SELECT * FROM by_name ORDER BY k;
+SET client_min_messages TO warning;
+DROP SCHEMA tr_with_upserts CASCADE;
