@@ -111,7 +111,7 @@ func (d *Planner) makeView(table, r *catalog.Relation) {
 	d.AddSQL(RaiseIf(refusal("is not empty"), "", "SELECT 1 FROM "+table.Physical))
 	d.dropTables(table.StoredTables())
 	r.Kind, r.Physical, r.RowID, r.HasRules, r.HadIndexes = catalog.KindView, "", "", false, false
-	r.Options, r.Tunings, r.Tablespace, r.ReplicaIdentity = nil, nil, 0, 0
+	r.Options, r.Tunings, r.Tablespace, r.ReplicaIdentity, r.Versioned = nil, nil, 0, 0, false
 	for _, c := range r.Columns {
 		c.Physical = ""
 	}
