@@ -59,12 +59,22 @@ func (p rowPlanner) write(stage *Stage, q *tree.Query) {
 		clauses = append(clauses, ast.LockingClause{Strength: a.Strength})
 	}
 	if w.Mark = tree.NewRowMark(w.Target, q.Where, clauses...); w.Mark != nil {
-		w.Mark.Changes, w.Mark.Version = true, tree.StoredVersion(w.Target)
+		if w.Mark.Changes = true; showsVersion(w.Target) {
+			w.Mark.Version = tree.StoredVersion(w.Target)
+		}
 	}
 	// An INSERT needs it only to keep its own rows from its source. Functions with effects have to run between the rows.
 	source := &tree.Query{From: q.From, Where: q.Where}
 	w.ReadsFirst = (w.Merges || w.Actions[0].Event != catalog.OnInsert || p.analyzer.WritesInWith == 0 && tree.ReadsTable(&tree.SubLink{Query: source}, w.Target.Tables())) &&
 		!tree.QueryContains(source, tree.IsEffect) && !slices.ContainsFunc(w.Actions, func(a *tree.Action) bool { return tree.Contains(a.When, tree.IsEffect) })
+}
+
+// showsVersion tells whether the statement or a trigger may read xmin of the rows that a write finds.
+func showsVersion(target *tree.Entry) bool {
+	names := func(r *tree.Entry) bool {
+		return r != nil && slices.ContainsFunc(r.Columns, func(c tree.Column) bool { return c.IsVersion() })
+	}
+	return names(target) || names(target.Old) || slices.ContainsFunc(target.Tables(), func(r *catalog.Relation) bool { return len(r.Triggers) > 0 })
 }
 
 func readsPlace(x tree.Expr, table *tree.Entry) bool {

@@ -26,7 +26,7 @@ type RowMark struct {
 
 	// Changes tells that the statement is about to change the rows.
 	Changes bool
-	// Version is the StoredVersion of such rows, or nil.
+	// Version is the StoredVersion of such rows, or nil if nothing reads it.
 	Version Expr
 	// ByPlace tells that it names them by ctid. PostgreSQL gives a changed row another one, so that the row counts no more.
 	ByPlace bool
