@@ -159,7 +159,8 @@ func TestLibrariesFollowWhileNodesDie(t *testing.T) {
 }
 
 // TestPgcopydbWhileNodesDie: pgcopydb connects again whenever it has lost its node. Debian's version then asks for its first LSN again, and applies
-// twice what any server repeats. So pgbench pauses before each death, until pgcopydb has confirmed all.
+// twice what any server repeats. So pgbench pauses before each death, until pgcopydb has confirmed all and the log has that
+// position. confirmed_flush_lsn also shows what only the sender knows, and that is lost with its node.
 func TestPgcopydbWhileNodesDie(t *testing.T) {
 	c := emptyBench(t)
 	source, target := balancer(t, c), harness.StartPostgres(t, "15")
@@ -168,7 +169,7 @@ func TestPgcopydbWhileNodesDie(t *testing.T) {
 	for _, n := range c.Nodes {
 		end := psql(t, anyNode(c), "SELECT pg_current_wal_lsn()")
 		harness.Await(t, "all is confirmed", func() bool {
-			return psql(t, anyNode(c), "SELECT confirmed_flush_lsn >= '"+end+"' FROM pg_replication_slots") == "t"
+			return psql(t, anyNode(c), "SELECT restart_lsn >= '"+end+"' FROM pg_replication_slots") == "t"
 		})
 		n.Kill()
 		psql(t, target, "ALTER TABLE pgbench_history ADD without_"+n.Name+" int") // Older rows are applied only later, so it has no default.
