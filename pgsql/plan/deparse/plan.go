@@ -2,7 +2,6 @@ package deparse
 
 import (
 	"cmp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -72,10 +71,10 @@ func (p *deparser) planned(x tree.Expr) bool {
 	return true
 }
 
-// QuoteAlias writes the name of an item of FROM in a plan. The names of SQL/JSON are key words in the versions of PostgreSQL that have these functions.
+// QuoteAlias writes the name of an item of FROM in a plan. That of JSON_TABLE is a key word in the versions of PostgreSQL that have the function.
 func QuoteAlias(name string) string {
-	if slices.Contains(jsonWords, name) {
-		return `"` + name + `"`
+	if name == "json_table" {
+		return `"json_table"`
 	}
 	return catalog.QuoteIdent(name)
 }
