@@ -147,7 +147,7 @@ pg-compare: setup-long ## the SQL transcripts and the drivers against PostgreSQL
 
 # Both servers work in memory: what is compared does not depend on the disk.
 regress: setup build ## PostgreSQL's regression suite on both (FILE=int4,text REWRITE=1 PG_VERSION=15)
-	export PG_VERSION=$(SUITE); scripts/pg-regress-sources.sh; $(MEMORY) scripts/with-postgres.sh go test -count=1 -timeout 60m -v \
+	export PG_VERSION=$(SUITE); scripts/pg-regress-sources.sh; $(MEMORY) scripts/with-postgres.sh go test -count=1 -timeout 60m $(if $(FILE),-v) \
 	  ./integration/regress -files "$(FILE)" -report $(CURDIR)/$(BIN)/regress-report.txt $(if $(REWRITE),-rewrite) | grep -v -e '^=== ' -e '^ *--- PASS'
 
 regress-15: setup build ## the whole suite of 15, at level 15

@@ -73,7 +73,7 @@ func TestRegress(t *testing.T) {
 	if *files != "" {
 		t.Log(r.String())
 	}
-	checkScores(t, r)
+	t.Run("scores", func(t *testing.T) { checkScores(t, r) })
 }
 
 // startCopy starts a node on a copy of the data of one that has stopped.
@@ -262,6 +262,11 @@ func checkScores(t *testing.T, r report) {
 		if !golden.Rewriting() && (now.same < was.same || now.different > was.different || now.sqlite > was.sqlite) {
 			t.Errorf("%s: %d answers as PostgreSQL or accepted, %d different, %d internal; it was %d, %d, %d",
 				name, now.same, now.different, now.sqlite, was.same, was.different, was.sqlite)
+			for _, o := range got.outcomes {
+				if o.class != accepted {
+					t.Logf("%s: %s: %s %s", classNames[o.class], clip(o.sql, 150), o.cause, o.detail)
+				}
+			}
 		}
 		scores[name] = score{max(was.same, now.same), min(was.different, now.different), min(was.sqlite, now.sqlite)}
 	}
