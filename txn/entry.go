@@ -125,7 +125,7 @@ func (t *Transaction) entry(ctx context.Context, staged *staging.Stages) (_ *raf
 	e.Operations = operations
 	script.AllowSteps(e)
 	after, err := t.onCommit(ctx, last)
-	if back := t.spareValues(ctx, last); len(back)+len(after)+len(s.Ending) > 0 {
+	if back := t.spareValues(ctx, last, e.ChangesSchema); len(back)+len(after)+len(s.Ending) > 0 {
 		e.Operations = slices.Concat(back, operations, after, s.Ending)
 	}
 	if err == nil && t.origin != nil {
@@ -182,8 +182,9 @@ func (t *Transaction) costly() bool {
 }
 
 // spareValues are the operations that give back what was reserved for this node, where its client would
-// see a gap otherwise: of a sequence from which one statement has drawn many values, or the log is about to.
-func (t *Transaction) spareValues(ctx context.Context, statement int) []raftlog.Operation {
+// see a gap otherwise: of a sequence from which one statement has drawn many values, or the log is about to. A change of the schema
+// ends the reserves of all sequences.
+func (t *Transaction) spareValues(ctx context.Context, statement int, changesSchema bool) []raftlog.Operation {
 	t.node.Values.End(&t.drawn.statement)
 	var sequences []uint32
 	for _, st := range t.script.Steps {
@@ -194,12 +195,12 @@ func (t *Transaction) spareValues(ctx context.Context, statement int) []raftlog.
 		}
 	}
 	straight := slices.ContainsFunc(t.held, func(w heldWrite) bool { return w.portal.Plan.Effects.Has(effect.Draws) })
-	if sequences == nil && !straight || t.isPrepared() {
+	if sequences == nil && !straight && !changesSchema || t.isPrepared() {
 		return nil
 	}
 	back := t.node.Values.Spare(ctx, func(oid uint32) bool {
 		_, drew := t.drawn.values[oid]
-		return slices.Contains(sequences, oid) || straight && (drew || t.fillsFrom(oid))
+		return changesSchema || slices.Contains(sequences, oid) || straight && (drew || t.fillsFrom(oid))
 	})
 	for i := range back {
 		back[i].Statement = statement

@@ -149,7 +149,12 @@ func (c *Client) returnReserves(ctx context.Context, p *plans.Plan) {
 		return
 	}
 	c.node.Values.End(&c.drawn.statement)
-	if back := c.node.Values.All(ctx); back != nil {
+	c.giveBack(ctx, c.node.Values.All(ctx))
+}
+
+// giveBack sends operations that return reserves to the log. A failure only leaves a gap.
+func (c *Client) giveBack(ctx context.Context, back []raftlog.Operation) {
+	if back != nil {
 		_, index, _ := c.node.Log.ProposeWithin(ctx, &raftlog.Entry{Operations: back}, c.settings.CommitTimeout)
 		c.index = max(c.index, index)
 	}
@@ -255,6 +260,7 @@ func (q workspaceSequences) SetValue(oid uint32, value int64, called bool) error
 			return err
 		}
 		t.node.Values.End(&t.drawn.statement)
+		t.giveBack(t.Running(), t.node.Values.Spare(t.Running(), func(uint32) bool { return true })) // setval ends all reserves.
 		if err := t.node.Values.Set(t.Running(), oid, value, called, t.settings.CommitTimeout); err != nil {
 			return err
 		}
