@@ -176,11 +176,11 @@ func (c *caller) query(q *tree.Query) {
 	if q.Op != 0 {
 		return
 	}
-	for _, item := range q.From {
-		c.from(item)
-	}
-	if q.Sets != nil {
-		c.function(q.Sets)
+	gated := q.Where != nil && slices.ContainsFunc(tree.Conjuncts(q.Where), func(x tree.Expr) bool { return !tree.ContainsVar(x) })
+	if !gated && q.Limit == nil && len(q.From) == 1 { // Else the query may end before it comes to a function.
+		if item, ok := q.From[0].(*tree.FromEntry); ok && item.Entry.Kind == tree.FunctionEntry {
+			c.function(item.Entry)
+		}
 	}
 	once := len(q.From) == 0 && q.Where == nil && q.Sets == nil && q.Limit == nil && q.Offset == nil
 	for i := range q.Targets {
@@ -196,18 +196,6 @@ func (c *caller) query(q *tree.Query) {
 func (c *caller) row(row []tree.Expr) {
 	for i := range row {
 		row[i] = c.expr(row[i], true)
-	}
-}
-
-func (c *caller) from(item tree.FromItem) {
-	switch f := item.(type) {
-	case *tree.Join:
-		c.from(f.Left)
-		c.from(f.Right)
-	case *tree.FromEntry:
-		if f.Entry.Kind == tree.FunctionEntry {
-			c.function(f.Entry)
-		}
 	}
 }
 

@@ -293,7 +293,8 @@ func (a *Analyzer) rowsOf(call tree.Expr, columns []tree.Column) *tree.Query {
 	undo := a.names.Tentatively()
 	q := a.tryBodyQuery(&body{of: f, args: x.Args, collation: x.Fn.Collation, rows: true}, sel)
 	sees := f.Volatility == 'v' && (a.targets != nil || a.names.Found.Effects.Has(effect.Calls)) // what its statement has done so far
-	if q != nil && !sees && tree.Inlinable(q) && (f.ReturnsSet || tree.OnlyComputes(q)) && (!f.Strict || tree.NeverNull(x.Args)) {
+	acts := q != nil && f.Volatility == 'v' && tree.QueryContains(q, tree.IsVolatile)            // for all of its rows, however few the caller wants
+	if q != nil && !sees && !acts && tree.Inlinable(q) && (f.ReturnsSet || tree.OnlyComputes(q)) && (!f.Strict || tree.NeverNull(x.Args)) {
 		if q = a.asDeclared(q, columns); q != nil && fits(q, columns) {
 			return q
 		}

@@ -542,8 +542,12 @@ func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
 		s.Query.Sets.Function = &tree.TableFunction{}
 	}
 	r, first, cols := s.Query.Sets, 0, a.callColumns(f, f.Fn.Name)
-	for _, call := range r.Function.Calls {
-		if tree.Equal(call, f) {
+	apart := s.clause == inSelect && s.target == ast.Expr(e) && tree.IsVolatile(f)
+	if apart {
+		s.setTargets = append(s.setTargets, f)
+	}
+	for _, call := range r.Function.Calls { // Equal calls are one, unless each is a whole column of the result and volatile.
+		if tree.Equal(call, f) && !(apart && slices.Contains(s.setTargets, call)) {
 			return srfRef(r, rowType, first, len(cols), e.Pos())
 		}
 		first += len(tree.CallColumns(call, ""))

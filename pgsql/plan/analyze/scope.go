@@ -71,6 +71,8 @@ type Scope struct {
 	apart    bool // the item of FROM that is being analyzed cannot give its condition to the join around it (pullUp)
 	nullable bool // an outer join may find no row of that item
 
+	target      ast.Expr          // of the select list, while it is analyzed
+	setTargets  []tree.Expr       // the volatile set-returning calls that are whole targets
 	returned    *returned         // while RETURNING is analyzed; else nil
 	upserts     bool              // RETURNING of INSERT … ON CONFLICT DO UPDATE
 	asksSet     bool              // there is a GROUPING (…)

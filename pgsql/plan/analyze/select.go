@@ -121,6 +121,7 @@ func (a *Analyzer) targetList(s *Scope, list []ast.ResTarget) []tree.Target {
 			out = append(out, a.expandRow(s, ind)...)
 			continue
 		}
+		s.target = rt.Value
 		x := a.expr(s, rt.Value)
 		name := rt.Name
 		if name == "" {
