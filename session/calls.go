@@ -32,7 +32,7 @@ type calls struct {
 	reply       *pgwire.Reply      // to the statement that runs
 	started     *plans.Plan        // of that statement
 	uses        uses               // what has called them
-	loops       []*loop            // that they are in, the innermost last
+	loops       []*loop            // that they are in or have left for the time being, the newest last
 	pinned      []*cursor          // that their loops run over, the innermost last
 	replays     replays            // of the transaction
 	stack       plpgsql.Stack      // of those that run
@@ -265,6 +265,11 @@ func (h *functionHost) configured(f *compiled, run func() error) error {
 	if h.tracksFunction(f.declared) {
 		defer h.countCall(uint32(f.declared.OID))()
 	}
+	return h.asDeclared(f, run)
+}
+
+// asDeclared is configured for a call that is counted already.
+func (h *functionHost) asDeclared(f *compiled, run func() error) error {
 	if f.declared.Definer {
 		defer h.actAs(f.declared.Owner)()
 	}

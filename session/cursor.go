@@ -43,15 +43,16 @@ type cursor struct {
 	fragile bool     // see isFragile
 	left    bool     // the transaction has left a workspace to rest
 	running bool     // rest computes a row: we are in a function that it calls
+	failed  bool     // the client has been told the failure
 	closed  bool
 }
 
 // A query that runs keeps a connection and its state of the database. So a cursor computes some rows ahead where nobody
-// can tell, with which a small one ends at once, and only a few of a session may run.
+// can tell, with which a small one ends at once, and only so many of a session may run.
 const (
 	aheadRows  = 1000
 	aheadWork  = 1_000_000 // sqlite.Conn.Worked
-	runningMax = 4
+	runningMax = 32
 )
 
 // cursors are those of a session, by name.
@@ -88,14 +89,14 @@ func (all cursors) keep(savepoints int) {
 	}
 }
 
-// settle has the fragile cursors compute the rest of their rows, since a statement begins.
-func (all cursors) settle(ctx context.Context) error {
+// settle has the cursors that pick chooses compute the rest of their rows, in the order of their names.
+func (all cursors) settle(ctx context.Context, pick func(*cursor) bool) error {
 	if len(all) == 0 {
 		return nil
 	}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if c := all[name]; c != nil && c.fragile && !c.running {
-			if err := c.computeAhead(ctx, func() bool { return true }); err != nil {
+		if c := all[name]; c != nil && !c.running && pick(c) {
+			if err := c.computeAhead(ctx, allRows); err != nil {
 				return err
 			}
 		}
@@ -103,7 +104,36 @@ func (all cursors) settle(ctx context.Context) error {
 	return nil
 }
 
-// settleBefore is settle, but not for the statements that only use or end cursors, nor for the expressions of functions.
+// allRows is the condition for computing a cursor to its end.
+func allRows() bool { return true }
+
+// HoldCursors implements txn.Host. A cursor whose FETCH has failed ends with the transaction. (PreCommit_Portals)
+func (h *host) HoldCursors(ctx context.Context) (some bool, err error) {
+	if len(h.cursors) == 0 {
+		return false, nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(h.cursors)) {
+		switch c := h.cursors[name]; {
+		case c == nil || !c.hold || !c.open:
+		case c.failed:
+			h.cursors.close(name)
+		case c.failure != nil:
+			return false, c.failure
+		case c.rest != nil:
+			some = true
+			txn.Want(c.rest, 0)
+			if err = h.client.Flush(ctx); err == nil {
+				err = c.compute(ctx, 0, allRows)
+			}
+			if err != nil {
+				return false, err
+			}
+		}
+	}
+	return some, nil
+}
+
+// settleBefore is Session.settle, but not for the statements that only use or end cursors, nor for the expressions of functions.
 func (s *Session) settleBefore(ctx context.Context, p *plans.Plan) error {
 	if s.calls.depth > 0 && onlyComputes(p) && len(p.Calls) == 0 {
 		return nil
@@ -231,8 +261,13 @@ func (s *Session) startCursor(ctx context.Context, query *portal) (tables tracke
 		_, err := s.run(ctx, query, math.MaxInt64, false, s.calls.reply)
 		return nil, err
 	}
-	query.Plan, tables = s.track(ctx, query.Plan)
 	query.Cursor, query.Sparing = true, true
+	if len(query.Plan.Calls) > 0 {
+		query.Params = cloneRow(query.Params)
+		query.Rows = &unstarted{client: s.client, query: query.Portal}
+		return nil, nil
+	}
+	query.Plan, tables = s.track(ctx, query.Plan)
 	if err := s.client.Query(ctx, &query.Portal); err != nil || tables == nil {
 		return nil, err
 	}
@@ -243,6 +278,26 @@ func (s *Session) startCursor(ctx context.Context, query *portal) (tables tracke
 	}
 	return now, nil
 }
+
+// unstarted stands for the rows of a query that calls functions before it starts, until the first row is wanted. Such a query reads no
+// table, so it has no snapshot to keep.
+type unstarted struct {
+	txn.Rows // Those of the query, or nil. cursor.compute takes them from start.
+	client   *txn.Client
+	query    txn.Portal
+}
+
+// start starts the query, unless that is done, and returns its rows.
+func (u *unstarted) start(ctx context.Context) (_ txn.Rows, err error) {
+	if u.Rows == nil {
+		err = u.client.Query(ctx, &u.query)
+		u.Rows = u.query.Rows
+	}
+	return u.Rows, err
+}
+
+// Close implements txn.Rows.
+func (u *unstarted) Close() { u.query.Close() }
 
 // cursor returns the one of a name. A portal of Bind becomes one when a statement names it.
 func (s *Session) cursor(ctx context.Context, name string) (*cursor, error) {
@@ -288,8 +343,11 @@ func (s *Session) keptBytes(options ast.CursorOptions) int64 {
 // beginCursor computes the rows that cannot wait for FETCH, or need not.
 func (s *Session) beginCursor(ctx context.Context, c *cursor) error {
 	q, runs := c.rest.(*resultset.Query)
-	if !runs || c.hold || s.cursors.computing() >= runningMax || s.db.Store.Crowded() {
-		return c.compute(ctx, 0, func() bool { return true })
+	switch _, waits := c.rest.(*unstarted); {
+	case c.hold && s.client.Tx() == nil, !runs && !waits, runs && s.lacksRoom(q, s.cursors.computing()):
+		return c.compute(ctx, 0, allRows)
+	case waits:
+		return nil
 	}
 	c.fragile = isFragile(c.plan, q)
 	if c.calls() || c.plan.Volatile || hasEffects(c.plan) {
@@ -297,6 +355,11 @@ func (s *Session) beginCursor(ctx context.Context, c *cursor) error {
 	}
 	until := q.Worked() + aheadWork
 	return c.computeAhead(ctx, func() bool { return c.rows.count < aheadRows && q.Worked() < until })
+}
+
+// lacksRoom tells whether a query has to end at once, because so many others of the session run, or because the node needs its connection.
+func (s *Session) lacksRoom(q *resultset.Query, running int) bool {
+	return running >= runningMax || q.Reader != nil && s.db.Store.Crowded()
 }
 
 // hasEffects tells whether others could notice that a query computes a row which nobody has asked for.
@@ -310,7 +373,9 @@ func isFragile(p *plans.Plan, q *resultset.Query) bool {
 	return (q.InWorkspace() || p.Effects.Has(effect.Calls)) && !hasEffects(p)
 }
 
-func (c *cursor) calls() bool { return c.plan.Effects.Has(effect.Calls | effect.TakesAdvisory) }
+func (c *cursor) calls() bool {
+	return c.plan.Effects.Has(effect.Calls|effect.TakesAdvisory) || len(c.plan.Calls) > 0
+}
 
 // computeAhead is compute for rows that nobody has asked for. An error waits for who does, unless it has left a function half done.
 func (c *cursor) computeAhead(ctx context.Context, more func() bool) error {
@@ -326,11 +391,14 @@ func (c *cursor) compute(ctx context.Context, wanted int64, more func() bool) er
 	if rest == nil {
 		return nil
 	}
-	txn.Watch(ctx, rest)
 	c.uses.begin(c.plan, c.params)
 	defer c.uses.end()
 	c.running = true
 	row, left, err := make([]types.Value, len(c.plan.Result)+2*len(c.tables)), true, error(nil)
+	if later, ok := rest.(*unstarted); ok {
+		rest, err = later.start(ctx)
+	}
+	txn.Watch(ctx, rest)
 	for left && err == nil && !c.closed && more() {
 		if left, err = rest.Next(); !left || err != nil {
 			break

@@ -64,10 +64,10 @@ func cursorsComputeFewRows(t *testing.T) {
 	n := sqltest.Start(t, 1).Nodes[0]
 	n.Query("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t SELECT generate_series(1, 50000)")
 	c, store := n.Connect(), n.Store.First()
-	for _, begin := range []string{"BEGIN", "BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN; DELETE FROM t WHERE id = 9"} {
+	for _, begin := range []string{"BEGIN", "BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN ISOLATION LEVEL SERIALIZABLE", "BEGIN; DELETE FROM t WHERE id = 9"} {
 		sqltest.Expect(t, c, begin, "")
 		before := store.Stats().Work
-		sqltest.Expect(t, c, "DECLARE c CURSOR FOR SELECT id + 1 + 0 * length(repeat('x', 1000 + id % 2)) FROM t ORDER BY id; FETCH 2 FROM c", "2 3")
+		sqltest.Expect(t, c, "DECLARE c CURSOR WITH HOLD FOR SELECT id + 1 + 0 * length(repeat('x', 1000 + id % 2)) FROM t ORDER BY id; FETCH 2 FROM c", "2 3")
 		sqltest.Expect(t, c, "MOVE 1500 IN c; FETCH c", map[bool]string{false: "1504", true: "1505"}[strings.Contains(begin, "DELETE")])
 		if sqltest.Expect(t, c, "ROLLBACK", ""); store.Stats().Work-before > 15 {
 			t.Errorf("after %s: %d thousand steps", begin, store.Stats().Work-before)
@@ -78,11 +78,11 @@ func cursorsComputeFewRows(t *testing.T) {
 	if kept := store.Stats().Leases - before; kept > 0 {
 		t.Errorf("a small cursor keeps %d readers", kept)
 	}
-	for i := range 7 {
+	for i := range 40 {
 		sqltest.Expect(t, c, fmt.Sprintf("DECLARE c%d CURSOR FOR SELECT id FROM t WHERE id < 3000; FETCH c%[1]d", i), "1")
 	}
-	if kept := store.Stats().Leases - before; kept > 4 {
-		t.Errorf("seven cursors keep %d readers", kept)
+	if kept := store.Stats().Leases - before; kept != 32 {
+		t.Errorf("forty cursors keep %d readers", kept)
 	}
 }
 

@@ -75,7 +75,7 @@ func errOnlyForward() *pgerr.Error {
 
 // move changes the position of the cursor.
 func (c *cursor) move(ctx context.Context, t ast.FetchStmt) (span, error) {
-	if c.running {
+	if c.running || c.failed {
 		return span{}, errCannotRun(t.Cursor)
 	}
 	if t.Direction == ast.FetchBackward {
@@ -131,7 +131,9 @@ func (c *cursor) reach(ctx context.Context, t ast.FetchStmt) error {
 		return nil
 	}
 	txn.Want(c.rest, max(last-c.rows.count, 1))
-	return cmp.Or(c.compute(ctx, first, func() bool { return c.rows.count < last }), c.failure)
+	err := cmp.Or(c.compute(ctx, first, func() bool { return c.rows.count < last }), c.failure)
+	c.failed = err != nil
+	return err
 }
 
 // jump goes to one row, which may not exist.

@@ -26,6 +26,7 @@ type functionHost struct {
 	*Session
 	ctx  context.Context
 	take func(*plpgsql.Returned) error // the rows of a set, while its function runs
+	set  *lazySet                      // that the function gives, or nil
 }
 
 var _ plpgsql.Host = (*functionHost)(nil)
@@ -217,6 +218,7 @@ func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsq
 		return nil, err
 	}
 	result := &plpgsql.Result{Changes: p.Plan.Effects.Has(effect.Changes), Fields: fields}
+	p.Sparing = rowsMax > 0 || rowsMax == plpgsql.LoopRows
 	if p.Plan.Kind == plan.Write || p.Plan.Kind == plan.Schema {
 		if err := h.settle(ctx); err != nil {
 			return nil, err
@@ -227,7 +229,6 @@ func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsq
 		if err := h.Session.beforeChange(ctx, p.Plan); err != nil {
 			return nil, err
 		}
-		p.Sparing = rowsMax > 0 || rowsMax == plpgsql.LoopRows
 		changed, _, err := h.change(ctx, p, false, nil)
 		if err := cmp.Or(err, h.checkDeferred()); err != nil {
 			return nil, err

@@ -3,7 +3,6 @@ package session
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 
 	"polyreme/pgsql/effect"
@@ -21,7 +20,7 @@ const (
 	loopRowsLater = 50
 )
 
-// loop is the query of a FOR loop, which computes its rows as the loop fetches them. It is less than a cursor: it has no name,
+// loop is the query of a FOR loop or of a lazySet, which computes its rows as the loop fetches them. It is less than a cursor: it has no name,
 // keeps no row that it has given, and ends before its function does. It implements plpgsql.Rest.
 type loop struct {
 	host    *functionHost
@@ -38,7 +37,7 @@ type loop struct {
 // beginLoop makes the rows of a running query those of a loop, which closes the portal.
 func (h *functionHost) beginLoop(p *portal, q *resultset.Query) (plpgsql.Rest, error) {
 	l := &loop{host: h, portal: p, step: loopRowsFirst}
-	if !h.calls.atomic {
+	if !h.calls.atomic || h.set != nil {
 		l.step = 1
 	}
 	l.fragile = isFragile(p.Plan, q)
@@ -49,8 +48,8 @@ func (h *functionHost) beginLoop(p *portal, q *resultset.Query) (plpgsql.Rest, e
 		}
 	}
 	h.calls.loops = append(h.calls.loops, l)
-	if running >= runningMax || h.db.Store.Crowded() {
-		if err := l.settle(); err != nil {
+	if h.lacksRoom(q, running) {
+		if err := l.computeRest(); err != nil {
 			l.Drop()
 			return nil, err
 		}
@@ -70,12 +69,14 @@ func (l *loop) Next() ([]types.Value, error) {
 	return row, nil
 }
 
-// Drop implements plpgsql.Rest. Loops end in the opposite order of their beginning.
+// Drop implements plpgsql.Rest. Whoever is going through the loops of the session keeps the list as it was.
 func (l *loop) Drop() {
 	l.portal.Close()
 	l.ahead.Drop()
 	all := &l.host.calls.loops
-	*all = slices.Delete(*all, len(*all)-1, len(*all))
+	if at := slices.Index(*all, l); at >= 0 {
+		*all = slices.Concat((*all)[:at], (*all)[at+1:])
+	}
 }
 
 func (l *loop) calls() bool { return l.portal.Plan.Effects.Has(effect.Calls | effect.TakesAdvisory) }
@@ -127,11 +128,18 @@ func (l *loop) compute(wanted int, take func([]types.Value) (more bool, err erro
 	return err
 }
 
-// settle computes the rest of the rows. An error waits for the fetch that reaches it, unless it has left a function half done.
-func (l *loop) settle() error {
+// settle is computeRest for another statement than that of the loop.
+func (l *loop) settle(ctx context.Context) error {
 	if l.portal.Rows == nil || l.running {
 		return nil
+	} else if set := l.host.set; set != nil {
+		return set.resume(ctx, l.computeRest)
 	}
+	return l.computeRest()
+}
+
+// computeRest computes the rest of the rows. An error waits for the fetch that reaches it, unless it has left a function half done.
+func (l *loop) computeRest() error {
 	l.ahead = rowQueue{space: l.host.client.Space(), room: l.host.Room()}
 	l.failure = l.compute(0, func(row []types.Value) (bool, error) { return true, l.ahead.add(row) })
 	if l.host.ctx.Err() != nil || l.calls() {
@@ -144,12 +152,12 @@ func (l *loop) settle() error {
 func (s *Session) settle(ctx context.Context) error {
 	for _, l := range s.calls.loops {
 		if l.fragile {
-			if err := l.settle(); err != nil {
+			if err := l.settle(ctx); err != nil {
 				return err
 			}
 		}
 	}
-	return s.cursors.settle(ctx)
+	return s.cursors.settle(ctx, func(c *cursor) bool { return c.fragile })
 }
 
 // A query that has effects cannot compute them ahead unnoticed. So before a write to one of its tables the transaction leaves its
@@ -164,22 +172,12 @@ type replays struct{ changed, replayed int64 }
 func (s *Session) spareReplay(ctx context.Context, p *plans.Plan) error {
 	for _, l := range s.calls.loops {
 		if s.calls.replays.tooMany(p, l.portal.Rows, &l.left) {
-			if err := l.settle(); err != nil {
+			if err := l.settle(ctx); err != nil {
 				return err
 			}
 		}
 	}
-	if len(s.cursors) == 0 {
-		return nil
-	}
-	for _, name := range slices.Sorted(maps.Keys(s.cursors)) {
-		if c := s.cursors[name]; c != nil && !c.running && !c.plan.LocksRows() && s.calls.replays.tooMany(p, c.rest, &c.left) {
-			if err := c.computeAhead(ctx, func() bool { return true }); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
+	return s.cursors.settle(ctx, func(c *cursor) bool { return !c.plan.LocksRows() && s.calls.replays.tooMany(p, c.rest, &c.left) })
 }
 
 // tooMany tells whether a write would have the transaction leave its workspace to some rows once too often. If it may, left is set.
@@ -197,13 +195,13 @@ func (r *replays) tooMany(write *plans.Plan, rows txn.Rows, left *bool) bool {
 // holdLoops computes the rest of the rows of all loops, which outlive the transaction that is about to end. (HoldPinnedPortals)
 func (s *Session) holdLoops(ctx context.Context) error {
 	for _, l := range s.calls.loops {
-		if err := cmp.Or(l.settle(), l.failure); err != nil {
+		if err := cmp.Or(l.settle(ctx), l.failure); err != nil {
 			return err
 		}
 	}
 	for _, c := range s.calls.pinned {
 		txn.Want(c.rest, 0)
-		if err := cmp.Or(c.compute(ctx, 0, func() bool { return true }), c.failure); err != nil {
+		if err := cmp.Or(c.compute(ctx, 0, allRows), c.failure); err != nil {
 			return err
 		}
 	}

@@ -36,6 +36,7 @@ func (s *Session) run(ctx context.Context, p *portal, rowsMax int64, last bool, 
 		if s.client.Tx() == nil && !last && txn.KeepsState(s.client.Settings()) {
 			s.client.Begin(txn.Implicit) // what follows must fit what this one reads
 		}
+		p.Sparing = p.Sparing || rowsMax > 0
 		return false, s.client.Read(ctx, &p.Portal)
 	case plan.Write, plan.Schema:
 		return s.write(ctx, p, rowsMax, last, r)

@@ -84,6 +84,9 @@ type Host interface {
 	Waits(event string) (done func())
 	// Warn has the client warned before its next row.
 	Warn(e *pgerr.Error)
+	// HoldCursors computes the rest of the rows of the cursors that outlive the transaction, which is about to commit. It tells
+	// whether there were any.
+	HoldCursors(ctx context.Context) (some bool, err error)
 	// Ended tells that the transaction is over. Its queries end now, before the state that
 	// they read is released.
 	Ended(committed bool)

@@ -24,7 +24,7 @@ func (c *Client) CommitImplicit(ctx context.Context) error {
 func (c *Client) Commit(ctx context.Context) error {
 	t := c.tx
 	var listening notify.Next
-	err := t.fireDeferred(ctx, nil)
+	err := t.beforeCommit(ctx)
 	if err == nil {
 		listening, err = c.prepareListening(ctx, t.listens)
 	}
@@ -50,6 +50,18 @@ func (c *Client) Commit(ctx context.Context) error {
 	t.release(true)
 	c.Use(c.base, c.base) // SET LOCAL ends with it
 	return nil
+}
+
+// beforeCommit does what has waited for the end of the transaction. Deferred triggers may declare cursors, and the queries of
+// cursors may defer triggers. (CommitTransaction)
+func (t *Transaction) beforeCommit(ctx context.Context) (err error) {
+	defer t.endReads()
+	for again := true; again && err == nil; {
+		if err = t.fireDeferred(ctx, nil); err == nil {
+			again, err = t.host.HoldCursors(ctx)
+		}
+	}
+	return err
 }
 
 // commitScript commits a transaction whose client has been shown the results of all statements.

@@ -42,7 +42,7 @@ func (t *Transaction) equipLog(st *script.Step) {
 // equipSession makes the functions in a workspace answer for a statement that runs only here: they see
 // the clock, the session and the node.
 func (t *Transaction) equipSession(s *space, cat *catalog.Catalog) {
-	s.under, t.advisory.Leased = environment{}, s.Workspace
+	s.under, t.advisory.Leased = environment{settings: t.settings}, s.Workspace
 	t.equipReader(s.Env, cat)
 	s.Env.Sequences, s.Env.Notifier = workspaceSequences{s.sequences, t}, stepNotifier{t}
 }

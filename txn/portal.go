@@ -29,7 +29,7 @@ type Portal struct {
 	Fixed bool
 	// Cursor tells that it is one.
 	Cursor bool
-	// Sparing tells that the client may want only the first rows. A query that draws from sequences or notifies then computes them on demand.
+	// Sparing tells that the client may want only the first rows. See computesOnDemand.
 	Sparing bool
 	// Earlier, of a part that writes rows, is how many its statement has written before.
 	Earlier int
@@ -50,6 +50,10 @@ type Portal struct {
 	head  resultset.Head      // of the rows that its write returns
 	lists []*builtin.RowSpool // the results of its Calls that are in temporary files
 }
+
+// computesOnDemand tells whether a query that would otherwise be run to its end at once has to wait until its rows are asked for.
+// Those are the queries that draw from sequences or notify, and all queries at SERIALIZABLE.
+func (p *Portal) computesOnDemand() bool { return p.Sparing && p.Plan.Executable && !p.Plan.Bounded }
 
 // operations are those of a write, as the statement with a number.
 func (p *Portal) operations(number int) []raftlog.Operation {

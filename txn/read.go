@@ -94,10 +94,13 @@ func (c *Client) readPinned(ctx context.Context, p *Portal) error {
 	}
 	c.equipReader(q.Env, p.Plan.Catalog)
 	rows, err := c.open(ctx, p, q.Conn(), q.Env, exec.Host{})
-	if err == nil {
-		rows.Borrowed, p.Rows = q.InWorkspace(), rows
+	if err != nil {
+		return err
 	}
-	return err
+	if rows.Borrowed, p.Rows = q.InWorkspace(), rows; p.Sparing { // The other query has the environment between two rows.
+		rows.Resumed = func() { c.equipReader(q.Env, p.Plan.Catalog) }
+	}
+	return nil
 }
 
 // readLocked starts a query with FOR UPDATE or its kin. It locks its rows as they are asked for.

@@ -8,6 +8,7 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/sequence"
@@ -405,24 +406,30 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 
 // runQuery runs a query that draws from sequences or notifies.
 func (t *Transaction) runQuery(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
-	if p.Sparing && !p.Plan.Bounded && !t.comparesReads() {
+	if p.computesOnDemand() {
 		return result, t.startQuery(ctx, p)
 	}
 	err = t.asStep(p, func() error { return t.execute(ctx, p, Writing{}, t.collecting(p, &result.Rows)) })
 	return result, err
 }
 
-// startQuery gives a portal the rows of such a query, which computes each only when it is asked for. Each row is a step of its own.
+// startQuery gives a portal the rows of such a query, or of one at SERIALIZABLE. The query computes each row only when it is asked for.
+// What it draws and notifies for a row is a step of its own.
 func (t *Transaction) startQuery(ctx context.Context, p *Portal) error {
 	rows, err := t.resumable(ctx, p)
 	if err != nil {
 		return err
 	}
-	rows.Around = func(step func() error) error {
-		if err := t.asStep(p, step); err != nil {
-			return t.translate(p.Plan, t.workspaceFailed(t.Running(), err))
+	if t.comparesReads() {
+		t.witnessRows(p, rows)
+	}
+	if p.Plan.Kind == plan.Write {
+		rows.Around = func(step func() error) error {
+			if err := t.asStep(p, step); err != nil {
+				return t.translate(p.Plan, t.workspaceFailed(t.Running(), err))
+			}
+			return nil
 		}
-		return nil
 	}
 	return nil
 }

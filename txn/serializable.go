@@ -18,6 +18,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/txn/plans"
+	"polyreme/txn/resultset"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
@@ -43,9 +44,10 @@ import (
 // heldReads are the tables that a SERIALIZABLE transaction has read, but for single rows.
 type heldReads struct {
 	rowlocks.Reads
-	held   int         // how many of them it holds
-	shown  bool        // the client has seen rows that are not compared: the state stays
-	asleep *time.Timer // lets them go while the client does nothing; nil while it does
+	held   int                // how many of them it holds
+	open   []*resultset.Query // that compute their rows as the client asks for them: the state stays meanwhile
+	shown  bool               // the client has seen rows that are not compared: the state stays
+	asleep *time.Timer        // lets them go while the client does nothing; nil while it does
 }
 
 // comparesReads tells whether what the transaction reads must be the same when it commits.
@@ -57,6 +59,9 @@ func (t *Transaction) readValidated(ctx context.Context, p *Portal) error {
 		return err
 	}
 	checked, err := t.expectRow(ctx, p)
+	if err == nil && !checked && p.computesOnDemand() {
+		return t.startQuery(ctx, p)
+	}
 	var rows raftlog.Rows
 	if take := t.collecting(p, &rows); err == nil && checked {
 		err = t.each(ctx, p, exec.Host{}, take)
@@ -133,14 +138,57 @@ func (t *Transaction) beginRead(p *Portal, query *planner.Query, w Writing, seen
 	}
 }
 
+// witnessRows makes the step for a query that computes its rows on demand. The step comes before all that the transaction does
+// between two rows, and its digest is complete when the query is closed.
+func (t *Transaction) witnessRows(p *Portal, rows *resultset.Query) {
+	st, query := t.step(p, script.Check), rows.Execution().Plan()
+	if st.Reads = query.AllTables(); p.Plan.SkipsRows() || len(st.Reads) == 0 {
+		return
+	} else if runsOnce(p.Plan) || p.Plan.Kind == plan.Write { // Its tables must be unchanged.
+		t.push(st)
+		return
+	}
+	seen, rerun := newWitness(), &script.Rerun{Query: query, Stopped: true}
+	st.Params, st.Rerun = rows.Execution().Params(), rerun
+	t.push(st)
+	rows.Around = func(step func() error) error {
+		err := step()
+		if rerun.Stopped = !rows.Ended(); err == nil && rerun.Stopped {
+			seen.see(rows.Values())
+			rerun.Rows++
+		}
+		return err
+	}
+	closed := rows.Closed
+	rows.Closed = func() {
+		rerun.Digest, rerun.Done = seen.hash.Sum64(), true
+		t.reads.open = slices.DeleteFunc(t.reads.open, func(other *resultset.Query) bool { return other == rows })
+		closed()
+	}
+	t.reads.open = append(t.reads.open, rows)
+}
+
+// endReads closes the queries whose rows the client has left unread, since the transaction ends.
+func (t *Transaction) endReads() {
+	for len(t.reads.open) > 0 {
+		t.reads.open[0].Close()
+	}
+}
+
 // rerun runs the query of a step again, without locks and without writes, and returns its digest.
 func (t *Transaction) rerun(ctx context.Context, st *script.Step) (digest uint64, err error) {
 	defer func(now *settings.State) { t.settings = now }(t.settings)
 	defer t.running(cmp.Or(st.Rerun.Draws, st))()
 	t.settings = st.Settings
-	seen := newWitness()
+	seen, left := newWitness(), st.Rerun.Rows
+	if st.Rerun.Stopped && left == 0 {
+		return seen.hash.Sum64(), nil
+	}
 	err = t.each(ctx, &Portal{Plan: st.Plan, Params: st.Params, Planned: st.Rerun.Query}, exec.Host{Witness: seen.see}, func(row []types.Value) error {
 		seen.see(row)
+		if left--; st.Rerun.Stopped && left == 0 {
+			return ErrEnough
+		}
 		return nil
 	})
 	return seen.hash.Sum64(), err
@@ -258,7 +306,7 @@ func (t *Transaction) holdReads(ctx context.Context, p *plans.Plan) error {
 	r.held = len(r.Tables)
 	t.index = max(t.index, g.AsNewAs()) // a state that is taken later is as new
 	// What only reads is never refused, and might be in a newer state.
-	if t.space == nil || g.AsNewAs() <= t.space.Index || r.shown || !wrote && len(t.script.Steps) > 0 {
+	if t.space == nil || g.AsNewAs() <= t.space.Index || r.shown || len(r.open) > 0 || !wrote && len(t.script.Steps) > 0 {
 		return nil
 	}
 	if err := t.reachIndex(ctx, g.AsNewAs()); err != nil || !t.node.Store.Changed(fresh, t.space.Index) {

@@ -18,7 +18,7 @@ import (
 // Prepare is Commit, but the log keeps the transaction for later, as op says (raftlog.OpPrepare).
 func (c *Client) Prepare(ctx context.Context, op raftlog.Operation) error {
 	err := c.tx.fireDeferred(ctx, nil) // they take locks, too
-	if err == nil {
+	if c.tx.endReads(); err == nil {
 		err = c.tx.expectReads(ctx)
 	}
 	if err == nil {

@@ -22,7 +22,7 @@ import (
 type space struct {
 	*sqlfsm.Workspace
 	sequences builtin.Sequences  // the workspace's own
-	under     environment        // that its functions answer by; zero for the session's
+	under     environment        // that its functions answer by; the session's has only settings
 	catalog   *catalog.Catalog   // of its state without the transaction's DDL; nil before it is needed
 	adopted   int                // seen.adopted when it was opened
 	open      []*resultset.Query // that read it
@@ -190,7 +190,7 @@ func (t *Transaction) resumable(ctx context.Context, p *Portal) (*resultset.Quer
 	}
 	s, cat := t.space, p.Plan.Catalog
 	rows.Resumed = func() {
-		if t.advisory.Leased = s.Workspace; s.under != (environment{}) {
+		if t.advisory.Leased = s.Workspace; s.under != (environment{settings: t.settings}) {
 			t.equipSession(s, cat)
 		}
 	}

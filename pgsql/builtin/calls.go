@@ -25,8 +25,9 @@ type Caller interface {
 // FunctionCaller runs functions that schemas declare. Of a polymorphic one each argument comes
 // after its type, which is an OID.
 type FunctionCaller interface {
-	CallFunction(callee Callee, args []types.Value) (types.Value, error)         // one value
-	CallSet(callee Callee, defined []byte, args []types.Value) (KeptRows, error) // rows of a function in FROM
+	CallFunction(callee Callee, args []types.Value) (types.Value, error)          // one value
+	CallSet(callee Callee, defined []byte, args []types.Value) (KeptRows, error)  // rows of a function in FROM
+	BeginSet(callee Callee, defined []byte, args []types.Value) (KeptRows, error) // of one in a select list, which may compute them on demand
 }
 
 // KeptRows may be in a temporary file, until Drop.
@@ -58,13 +59,31 @@ func registerDeclared(r *registry) {
 		}
 		return caller.CallFunction(calleeOf(a[0]), a[1:])
 	})
-	r.supportSet("polyreme_rows", 2+2*declaredArgsMax, numbered("c", declaredColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
+	r.supportSet(declaredSet, 2+2*declaredArgsMax, numbered("c", declaredColumnsMax), startDeclared(FunctionCaller.CallSet))
+}
+
+// declaredSet is DeclaredCall for a function that returns a set.
+const declaredSet = "polyreme_rows"
+
+// startDeclared returns what starts such a function by a method of the session.
+func startDeclared(start func(FunctionCaller, Callee, []byte, []types.Value) (KeptRows, error)) SetFunction {
+	return func(e *Env, a []types.Value) (Rows, error) {
 		caller, ok := e.Session.(FunctionCaller)
 		if !ok {
 			return nil, errDeclared()
 		}
-		return caller.CallSet(calleeOf(a[0]), a[1].Bytes, a[2:])
-	})
+		return start(caller, calleeOf(a[0]), a[1].Bytes, a[2:])
+	}
+}
+
+// InSelectList returns the routine that takes the place of s in a select list. s may be nil.
+func (s *setEntry) InSelectList() *SetRoutine {
+	if s == nil || s.name != declaredSet {
+		return s
+	}
+	lazy := *s
+	lazy.start = startDeclared(FunctionCaller.BeginSet)
+	return &lazy
 }
 
 func errDeclared() error {
@@ -93,7 +112,7 @@ func (f *Function) Declare() {
 	}
 	f.SQL, f.Columns = DeclaredCall+"("+oid+args+")", nil
 	if f.ReturnsSet {
-		f.SQL, f.Columns = "polyreme_rows("+oid+",x'"+hex.EncodeToString(f.Defined)+"'"+args+")", numbered("c", max(1, f.outs()))
+		f.SQL, f.Columns = declaredSet+"("+oid+",x'"+hex.EncodeToString(f.Defined)+"'"+args+")", numbered("c", max(1, f.outs()))
 	}
 	f.BySession, f.Effects = true, effect.Calls
 }

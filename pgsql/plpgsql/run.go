@@ -85,21 +85,25 @@ func (r *Result) close() {
 	}
 }
 
+// next takes the next row, or returns nil after the last.
+func (r *Result) next() (row []types.Value, err error) {
+	if len(r.Rows) > 0 {
+		row, r.Rows = r.Rows[0], r.Rows[1:]
+	} else if r.Rest != nil {
+		return r.Rest.Next()
+	}
+	return row, nil
+}
+
 // each gives take all rows.
 func (r *Result) each(take func(row []types.Value) error) error {
-	for _, row := range r.Rows {
-		if err := take(row); err != nil {
-			return err
-		}
-	}
-	for r.Rest != nil {
-		if row, err := r.Rest.Next(); row == nil {
+	for {
+		if row, err := r.next(); row == nil {
 			return err
 		} else if err := take(row); err != nil {
 			return err
 		}
 	}
-	return nil
 }
 
 // Rest has rows in a temporary file, or those of a query that still runs.
@@ -122,23 +126,28 @@ type Returned struct {
 func Call(ctx context.Context, f *Function, host Host, args []types.Value) (*Returned, error) {
 	c := newCall(f, host)
 	defer c.leave()
-	for i, a := range f.Args {
-		if a.Row != 0 {
-			if err := c.initialize(ctx, i); err != nil { // the first variables are the arguments
-				return nil, err
-			}
-		}
-	}
-	for i, number := range f.in {
-		if err := c.set(ctx, target{variable: number}, &args[i], c.variables[number].typ); err != nil {
-			return nil, c.tell(pgerr.From(err), c.during("while storing call arguments into local variables"))
-		}
-	}
-	j, err := c.block(ctx, f.body)
+	j, err := c.runBody(ctx, args)
 	if err != nil {
 		return nil, err
 	}
 	return c.given(j)
+}
+
+// runBody gives the IN arguments their values, and runs the statements of the function.
+func (c *call) runBody(ctx context.Context, args []types.Value) (jump, error) {
+	for i, a := range c.Args {
+		if a.Row != 0 {
+			if err := c.initialize(ctx, i); err != nil { // the first variables are the arguments
+				return jump{}, err
+			}
+		}
+	}
+	for i, number := range c.in {
+		if err := c.set(ctx, target{variable: number}, &args[i], c.variables[number].typ); err != nil {
+			return jump{}, c.tell(pgerr.From(err), c.during("while storing call arguments into local variables"))
+		}
+	}
+	return c.block(ctx, c.body)
 }
 
 // newCall begins a call, which ends with leave.
@@ -163,6 +172,7 @@ type call struct {
 	asking *expression // that the host runs for it, or nil
 
 	result   result
+	lazy     *Set // that takes the last statement, or nil
 	tables   transitions
 	current  arguments   // of the statement that is about to run
 	computed types.Value // what evaluateWith returns

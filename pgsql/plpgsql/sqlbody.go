@@ -43,7 +43,11 @@ func CompileSQL(s *Signature, body string, in Types) (_ *Function, err error) {
 }
 
 // setOf runs the last statement of a function in SQL that returns a set.
-func (c *call) setOf(ctx context.Context, query *expression) error {
+func (c *call) setOf(ctx context.Context, query *expression) (err error) {
+	if c.lazy != nil {
+		c.lazy.result, err = c.run(ctx, query, LoopRows)
+		return err
+	}
 	got, err := c.run(ctx, query, ManyRows)
 	if err != nil {
 		return err

@@ -70,6 +70,9 @@ func (e *Execution) begin() (_ storage.Snapshot, err error) {
 // Plan is what it runs.
 func (e *Execution) Plan() *planner.Query { return e.query }
 
+// Params are its own copies of the parameters.
+func (e *Execution) Params() []types.Value { return e.params }
+
 func (e *Execution) mayRead(table uint32) bool {
 	if e.run == nil {
 		return e.query.AnyTable || slices.Contains(e.query.AllTables(), table)

@@ -63,7 +63,7 @@ type Query struct {
 	Bounded  bool                          // it has read all that it will when it gives its first row, or calls a function for it
 	Borrowed bool                          // it reads the workspace of another query, which outlives it
 	Resumed  func()                        // called before it computes rows for a statement of the client; or nil
-	Around   func(step func() error) error // runs each step, of one that draws from sequences or notifies; or nil
+	Around   func(step func() error) error // runs each step, if the transaction has to know what that does; or nil
 	current  **Query                       // is this one while it computes a row
 	watcher  *sqlite.Watcher
 	ctx      context.Context // of the client's statement that wants rows now
@@ -102,6 +102,9 @@ func (q *Query) InWorkspace() bool { return q.Closed != nil || q.Borrowed }
 
 // Worked is sqlite.Conn.Worked of its connection.
 func (q *Query) Worked() int64 { return q.conn.Worked() }
+
+// Ended tells whether it has found that there are no more rows.
+func (q *Query) Ended() bool { return q.done }
 
 // Steps tells whether it computes a row: we are in a function that it calls.
 func (q *Query) Steps() bool { return q.stepping }

@@ -145,6 +145,9 @@ type Rerun struct {
 	Draws  *Step  // that has what it has drawn from sequences, or nil
 	Digest uint64 // of its rows, or of those that it has given its writer
 	Done   bool   // the query has ended, and so Digest is complete
+	// Stopped tells that the client has not asked for the end of the result. Digest is then of the first Rows.
+	Stopped bool
+	Rows    int64
 }
 
 // Carried returns a step in another form than Statement for another catalog, nil where one of its

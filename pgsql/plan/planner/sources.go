@@ -167,6 +167,9 @@ func (f *functions) buildCall(s *step, c *setCall, need expr.Slots) exec.Node {
 		}
 	}
 	scan := &exec.FunctionScan{Routine: c.routine, Args: s.evals(c.args), Slots: slots}
+	if f.inSelectList {
+		scan.Routine = c.routine.InSelectList()
+	}
 	if !f.declared && !f.volatile || f.inSelectList {
 		return scan
 	}
