@@ -2,10 +2,8 @@ package session
 
 import (
 	"context"
-	"slices"
 
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
@@ -55,7 +53,7 @@ func (s *Session) normalized(ctx context.Context, sql string) (*plans.Plan, []ty
 		}
 		s.db.Plans.Put(key, p)
 	}
-	if p.NeedsConstants || !p.Bounded && slices.ContainsFunc(p.ReadsRelations, func(oid uint32) bool { return indexesExpressions(cat.RelationByOID(oid)) }) {
+	if p.NeedsConstants || !p.Bounded && p.IndexesExpressions {
 		return nil, nil
 	}
 	params := make([]types.Value, len(literals))
@@ -82,11 +80,4 @@ func literalValue(l *parse.Literal, oid types.OID, env *types.Env) (types.Value,
 		err = builtin.CheckPatterns(v)
 	}
 	return v, err == nil
-}
-
-// indexesExpressions tells whether a table has indexes that only fit statements with their constants.
-func indexesExpressions(r *catalog.Relation) bool {
-	return r != nil && slices.ContainsFunc(r.Indexes, func(i *catalog.Index) bool {
-		return i.Where != "" || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return key.Num == 0 })
-	})
 }

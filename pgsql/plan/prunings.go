@@ -3,7 +3,9 @@ package plan
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"strings"
+	"sync"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
@@ -59,26 +61,104 @@ func restrictions(r *tree.Entry, where tree.Expr) (list []restriction) {
 
 // needs is tree.Pruning.Needs for a query.
 func needs(family []*catalog.Relation, asked []restriction) func([]types.Value) []*catalog.Relation {
+	if family[0].Key == nil {
+		return func([]types.Value) []*catalog.Relation { return slices.Clone(family) }
+	}
+	below := sync.OnceValue(func() map[uint32]*siblings { return siblingsOf(family) })
 	return func(params []types.Value) (tables []*catalog.Relation) {
-		above := map[uint32]*catalog.Relation{} // the partitioned tables that are needed
-		for _, table := range family {
-			if table.Bound != nil && table != family[0] && !mayHaveRows(table, above[table.Parents[0]], family, asked, params) {
-				continue
-			} else if table.Key != nil {
-				above[table.OID] = table
-			} else {
+		var visit func(table *catalog.Relation)
+		visit = func(table *catalog.Relation) {
+			if table.Key == nil {
 				tables = append(tables, table)
+				return
+			}
+			for _, partition := range below()[table.OID].candidates(table, asked, params) {
+				if mayHaveRows(partition, table, family, asked, params) {
+					visit(partition)
+				}
 			}
 		}
+		visit(family[0])
 		return tables
 	}
 }
 
-// mayHaveRows tells whether a partition may have rows for some restrictions. parent is nil if it has none itself.
-func mayHaveRows(partition, parent *catalog.Relation, family []*catalog.Relation, asked []restriction, params []types.Value) bool {
-	if parent == nil {
-		return false
+// siblings are the partitions of one table, in the order of their bounds.
+type siblings struct {
+	all    []*catalog.Relation
+	search *catalog.PartitionSearch
+}
+
+// siblingsOf returns those of each table in a family that has any.
+func siblingsOf(family []*catalog.Relation) map[uint32]*siblings {
+	below := map[uint32]*siblings{}
+	for _, partition := range family[1:] {
+		parent := partition.Parents[0]
+		if below[parent] == nil {
+			below[parent] = &siblings{}
+		}
+		below[parent].all = append(below[parent].all, partition)
 	}
+	for _, s := range below { // in any order: each for itself
+		s.search = catalog.NewPartitionSearch(s.all)
+	}
+	return below
+}
+
+// candidates leaves out the partitions that a binary search can exclude, so that a statement need not look at thousands. p may be nil.
+func (p *siblings) candidates(parent *catalog.Relation, asked []restriction, params []types.Value) []*catalog.Relation {
+	if p == nil {
+		return nil
+	}
+	key, first := parent.ColumnByNum(parent.Key.Columns[0].Num), p.all[0].Bound
+	ranges, fallback := p.all, []*catalog.Relation(nil)
+	if last := len(ranges) - 1; ranges[last].Bound.Default {
+		ranges, fallback = ranges[:last], ranges[last:]
+	}
+	for _, s := range asked {
+		if key == nil || s.column != key.Name || !s.comparesAs(first) {
+			continue
+		} else if found, ok := p.find(s, params); ok {
+			return found
+		} else if first.From == nil || len(s.values) != 1 {
+			continue
+		}
+		meets := func(n int, op string) bool {
+			return restriction{s.column, op, s.values, s.order}.meets(ranges[n], nil, params)
+		}
+		if s.op[0] != '<' {
+			ranges = ranges[sort.Search(len(ranges), func(n int) bool { return meets(n, ">=") }):]
+		}
+		if s.op[0] != '>' {
+			ranges = ranges[:sort.Search(len(ranges), func(n int) bool { return !meets(n, "<=") })]
+		}
+	}
+	return slices.Concat(ranges, fallback)
+}
+
+// find returns the partitions for a restriction that gives the whole key as one of some known values.
+func (p *siblings) find(s restriction, params []types.Value) (found []*catalog.Relation, ok bool) {
+	if b := p.all[0].Bound; s.op != "=" || len(b.Types) != 1 || b.TakesHashes() {
+		return nil, false
+	}
+	var numbers []int
+	for _, x := range s.values {
+		k, known := tree.Bound(x, params).(*tree.Const)
+		if !known {
+			return nil, false
+		} else if n := p.search.Find([]catalog.Datum{{Value: k.Val}}); n >= 0 {
+			numbers = append(numbers, n)
+		}
+	}
+	slices.Sort(numbers)
+	for _, n := range slices.Compact(numbers) {
+		found = append(found, p.all[n])
+	}
+	return found, true
+}
+
+// mayHaveRows tells whether a partition may have rows for some restrictions.
+func mayHaveRows(partition, parent *catalog.Relation, family []*catalog.Relation, asked []restriction, params []types.Value) bool {
 	key := parent.ColumnByNum(parent.Key.Columns[0].Num)
 	return key == nil || !slices.ContainsFunc(asked, func(s restriction) bool { return s.column == key.Name && !s.meets(partition, family, params) })
 }
@@ -86,7 +166,7 @@ func mayHaveRows(partition, parent *catalog.Relation, family []*catalog.Relation
 // meets tells whether a partition may have rows for a restriction of the first column of its key.
 func (s restriction) meets(partition *catalog.Relation, family []*catalog.Relation, params []types.Value) bool {
 	b := partition.Bound
-	if own := b.OrderOf(0); own.String() != s.order.String() && (s.op != "=" || !own.Deterministic() || !s.order.Deterministic()) {
+	if !s.comparesAs(b) {
 		return true
 	}
 	return slices.ContainsFunc(s.values, func(x tree.Expr) bool {
@@ -96,6 +176,12 @@ func (s restriction) meets(partition *catalog.Relation, family []*catalog.Relati
 		}
 		return slices.ContainsFunc(s.ways(b), func(tests []boundTest) bool { return mayHold(b, tests, k) })
 	})
+}
+
+// comparesAs tells whether the restriction orders values as a bound does, as far as its operator needs that.
+func (s restriction) comparesAs(b *catalog.Bound) bool {
+	own := b.OrderOf(0)
+	return own.String() == s.order.String() || s.op == "=" && own.Deterministic() && s.order.Deterministic()
 }
 
 // takes tells whether a partition is the one for a key of one column.

@@ -3,6 +3,7 @@ package statistics
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/distribution"
@@ -31,11 +32,17 @@ type tableVersion struct {
 	coarse  bool
 }
 
-// Tables returns those that some relations have.
-func (k *Known) Tables(ctx context.Context, cat *catalog.Catalog, oids []uint32) (all map[uint32]*distribution.Table, err error) {
+// Tables returns those that some relations have. The caller must not change the result. last, unless it is nil, keeps the result
+// for the next call with the same relations, which may be thousands of partitions.
+func (k *Known) Tables(ctx context.Context, cat *catalog.Catalog, oids []uint32, last *atomic.Pointer[distribution.Tables]) (all map[uint32]*distribution.Table, err error) {
+	analyzed, coarse := uint64(k.Store.Analyzed()), len(oids) > knownMax
+	if last != nil {
+		if was := last.Load(); was != nil && was.Analyzed == analyzed {
+			return was.ByOID, nil
+		}
+	}
 	var missing []*catalog.Relation
 	all = make(map[uint32]*distribution.Table, len(oids))
-	analyzed, coarse := uint64(k.Store.Analyzed()), len(oids) > knownMax
 	k.mu.Lock()
 	for _, oid := range oids {
 		if r := cat.RelationByOID(oid); !has(r) {
@@ -48,6 +55,9 @@ func (k *Known) Tables(ctx context.Context, cat *catalog.Catalog, oids []uint32)
 	}
 	k.mu.Unlock()
 	if missing == nil {
+		if last != nil {
+			last.Store(&distribution.Tables{ByOID: all, Analyzed: analyzed})
+		}
 		return all, nil
 	}
 	read, err := k.read(ctx, cat, missing, coarse)

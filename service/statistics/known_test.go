@@ -30,17 +30,17 @@ func TestManyTables(t *testing.T) {
 			oids = append(oids, r.OID)
 		}
 	}
-	first, err := known.Tables(t.Context(), cat, oids)
+	first, err := known.Tables(t.Context(), cat, oids, nil)
 	if len(first) != tables || err != nil {
 		t.Fatalf("%d tables have statistics: %v", len(first), err)
 	}
-	again, _ := known.Tables(t.Context(), cat, oids)
+	again, _ := known.Tables(t.Context(), cat, oids, nil)
 	for _, oid := range oids {
 		if first[oid] != again[oid] || first[oid].Rows != 2 {
 			t.Fatalf("table %d has %+v, and then %p for %p", oid, first[oid], again[oid], first[oid])
 		}
 	}
-	if one, _ := known.Tables(t.Context(), cat, oids[:1]); len(one[oids[0]].Columns[1].Common) != 1 {
+	if one, _ := known.Tables(t.Context(), cat, oids[:1], nil); len(one[oids[0]].Columns[1].Common) != 1 {
 		t.Errorf("a table by itself has %+v", one[oids[0]].Columns[1])
 	}
 }

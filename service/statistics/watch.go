@@ -88,7 +88,7 @@ func (w *Watcher) takeOver(ctx context.Context, cat *catalog.Catalog) {
 			others = append(others, r.OID)
 		}
 	}
-	known, _ := w.Known.Tables(ctx, cat, others) // else they are counted
+	known, _ := w.Known.Tables(ctx, cat, others, nil) // else they are counted
 	if w.tables == nil {
 		w.tables = map[uint32]*watched{}
 	}

@@ -1,6 +1,7 @@
 package plans
 
 import (
+	"slices"
 	"sync"
 
 	"polyreme/pgsql/catalog"
@@ -38,4 +39,11 @@ func (p *Plan) IndexOf(w *sqlfsm.Workspace, ix *catalog.Index) (terms []string, 
 	}
 	t.known[ix] = indexText{terms, where}
 	return terms, where, nil
+}
+
+// indexesExpressions tells whether a table has a partial index, or one over an expression.
+func indexesExpressions(r *catalog.Relation) bool {
+	return r != nil && slices.ContainsFunc(r.Indexes, func(i *catalog.Index) bool {
+		return i.Where != "" || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return key.Num == 0 })
+	})
 }

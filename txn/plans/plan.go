@@ -36,7 +36,7 @@ type Plan struct {
 	Simple bool
 	// TableLocks are taken before the statement runs, StraightLocks in the place of those of its rows.
 	TableLocks, StraightLocks []locks.Item
-	descendants               []descendantLocks
+	descendants               map[uint32]descendantLocks
 	indexes                   *indexTexts
 
 	Kin
@@ -83,6 +83,9 @@ type Kin struct {
 	ForPart int
 	parts   []*Plan // without a catalog
 
+	// IndexesExpressions tells that one of its tables has an index which only fits statements with their constants.
+	IndexesExpressions bool
+
 	variants *variants // of one that is Executable
 }
 
@@ -99,6 +102,7 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 	if st.Executable {
 		p.variants = &variants{}
 	}
+	p.IndexesExpressions = slices.ContainsFunc(st.ReadsRelations, func(oid uint32) bool { return indexesExpressions(cat.RelationByOID(oid)) })
 	p.Touches, p.sees = touched(st, cat), seen(st, cat)
 	if st.Kind != plan.Read {
 		p.MayWrite = reached(cat, st.ReadsRelations)

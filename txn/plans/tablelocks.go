@@ -14,7 +14,7 @@ import (
 // tableLocks returns the locks that PostgreSQL takes for a statement before it runs (manual, 13.3.1). Those of the
 // children and partitions that a query or a write goes over are apart from the others. Relations of the system and
 // temporary ones have none here.
-func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) (named []locks.Item, descendants []descendantLocks) {
+func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) (named []locks.Item, descendants map[uint32]descendantLocks) {
 	l, ddl := lockList{cat: cat}, st.Kind == plan.Schema || st.Clears
 	if ddl {
 		l.ofSchemaChange(st, stmt)
@@ -32,7 +32,10 @@ func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) (named 
 			}
 		}
 		if st.Descendants[oid] {
-			descendants, l.items = append(descendants, slices.Clone(l.items[before:])), l.items[:before]
+			if descendants == nil {
+				descendants = map[uint32]descendantLocks{}
+			}
+			descendants[oid], l.items = descendantLocks{len(descendants), slices.Clone(l.items[before:])}, l.items[:before]
 		}
 	}
 	modes, others := map[uint32]locks.Mode{}, slices.Concat([]uint32{st.Target}, st.OtherTargets, st.DrawsFrom)
@@ -52,7 +55,10 @@ func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) (named 
 }
 
 // descendantLocks are the lock of a child or a partition, and then those of its indexes.
-type descendantLocks []locks.Item
+type descendantLocks struct {
+	place int // in the order in which descendants are locked
+	items []locks.Item
+}
 
 // DescendantLocks returns the locks of the children and partitions that the statement needs for some parameters.
 // They are taken after TableLocks.
@@ -71,10 +77,13 @@ func (p *Plan) DescendantLocks(params []types.Value) (items []locks.Item) {
 			}
 		}
 	}
-	for _, one := range p.descendants {
-		if needed[one[0].Key.Relation] {
-			items = append(items, one...)
-		}
+	var all []descendantLocks
+	for oid := range needed { // in any order: they are sorted
+		all = append(all, p.descendants[oid])
+	}
+	slices.SortFunc(all, func(a, b descendantLocks) int { return a.place - b.place })
+	for _, one := range all {
+		items = append(items, one.items...)
 	}
 	return items
 }

@@ -3,6 +3,7 @@ package plans
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/plan/planner"
@@ -12,6 +13,16 @@ import (
 type variants struct {
 	mu      sync.Mutex       // guards planned
 	planned []*planner.Query // the newest first; the list is replaced, not changed
+
+	statistics atomic.Pointer[distribution.Tables]
+}
+
+// Statistics returns where the plan keeps the last statistics of its tables, or nil if it keeps none.
+func (p *Plan) Statistics() *atomic.Pointer[distribution.Tables] {
+	if p.variants == nil {
+		return nil
+	}
+	return &p.variants.statistics
 }
 
 const (

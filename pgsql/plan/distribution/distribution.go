@@ -148,3 +148,9 @@ func (c *Column) Distance(other *Column) float64 {
 	}
 	return most
 }
+
+// Tables are the statistics of some tables, as they were after the log's entry with the index Analyzed.
+type Tables struct {
+	ByOID    map[uint32]*Table
+	Analyzed uint64
+}
