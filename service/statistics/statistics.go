@@ -86,15 +86,13 @@ func (a Analyzer) Measure(ctx context.Context, cat *catalog.Catalog, tables []*c
 			continue
 		}
 		c := counted{table: r, sizesOnly: true}
-		err := a.Store.Read(ctx, func(conn *sqlite.Conn) (err error) {
+		err := a.read(ctx, cat, func(conn *sqlite.Conn) (err error) {
 			if c.rows, err = countAll(conn, []*catalog.Relation{r}); err != nil {
 				return err
 			}
 			return c.measure(conn)
 		})
-		if err != nil && uint64(a.Store.SchemaVersion()) != cat.Version {
-			return ErrAltered
-		} else if err != nil {
+		if err != nil {
 			return err
 		}
 		all = append(all, c)
@@ -107,16 +105,22 @@ func has(r *catalog.Relation) bool {
 }
 
 func (a Analyzer) count(ctx context.Context, cat *catalog.Catalog, table *catalog.Relation) (c counted, err error) {
-	err = a.Store.Read(ctx, func(conn *sqlite.Conn) (err error) {
+	err = a.read(ctx, cat, func(conn *sqlite.Conn) (err error) {
 		if c, err = countOn(conn, cat, table); err == nil && a.Store.Version().Has(raftlog.MoreFunctions) { // older nodes would not drop them
 			c.extended, err = extend(conn, cat, table, c.rows)
 		}
 		return err
 	})
-	if err != nil && uint64(a.Store.SchemaVersion()) != cat.Version {
-		err = ErrAltered
-	}
 	return c, err
+}
+
+// read runs look on the newest state. Where that fails and the schema is not cat's any more, the error is ErrAltered.
+func (a Analyzer) read(ctx context.Context, cat *catalog.Catalog, look func(*sqlite.Conn) error) error {
+	err := a.Store.Read(ctx, look)
+	if err != nil && uint64(a.Store.SchemaVersion()) != cat.Version {
+		return ErrAltered
+	}
+	return err
 }
 
 func countOn(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation) (c counted, err error) {
