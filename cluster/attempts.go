@@ -51,6 +51,7 @@ func (n *Node) spent(w *patience) error {
 type attempts struct {
 	node   *Node
 	data   []byte
+	notice []byte
 	costly bool
 	sent   bool // an attempt may have left the entry in a log
 	doubt  bool // sent, as it was before the last attempt
@@ -125,13 +126,9 @@ func (t *attempts) once(w *patience) (outcome, error) {
 	if !ok {
 		k = newTicket()
 	}
-	k.data, k.costly = t.data, t.costly
+	k.data, k.notice, k.costly = t.data, t.notice, t.costly
 	k.waiter.left.Store(1)
-	q := n.proposals.forwarder.queue
-	if n.IsLeader() {
-		q = n.proposals.packer.queue
-	}
-	if !q.push(&k.proposal) {
+	if leads := n.IsLeader(); leads && !n.proposals.packer.push(&k.proposal) || !leads && !n.proposals.forwarder.queue.push(&k.proposal) {
 		return outcome{}, errClosing
 	}
 	for {
@@ -140,7 +137,7 @@ func (t *attempts) once(w *patience) (outcome, error) {
 		case <-k.waiter.done:
 			k.timer.Stop()
 			o := k.out
-			k.out, k.data = outcome{}, nil
+			k.out, k.data, k.notice = outcome{}, nil, nil
 			n.proposals.tickets.Put(k)
 			if o.err == nil || !neverApplied(o.err) {
 				t.sent = true

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -17,11 +18,14 @@ const (
 	// forwardCostly says that a batch has one entry, which is costly. An older leader does
 	// not look at it.
 	forwardCostly = 1
+	// forwardNotices says that the entries of a batch are followed by their notices, one for each, of which some may be empty.
+	// No entry has a notice before raftlog.HandOver is in force.
+	forwardNotices = 2
 )
 
 // forwarder carries this node's entries to the leader, many in one call.
 //
-// The call's payload is a raftlog batch; its clock says forwardCostly where the entry is. The
+// The call's payload is a raftlog batch; its clock may say forwardCostly or forwardNotices. The
 // reply is the leader's term, uvarint, and for each entry: a byte (0 outcome, 1 failed but may
 // be applied, 2 failed and never will), and for an outcome uvarint index, uvarint length,
 // Result.
@@ -78,7 +82,7 @@ func (f *forwarder) send(batch []*proposal) {
 	}
 	if v.id == n.cfg.ID {
 		<-f.slots
-		if !n.proposals.packer.queue.push(batch...) {
+		if !n.proposals.packer.push(batch...) {
 			failAll(batch, errClosing)
 		}
 		return
@@ -92,6 +96,11 @@ func (f *forwarder) send(batch []*proposal) {
 	clock := int64(0)
 	if batch[0].costly { // it is alone
 		clock = forwardCostly
+	} else if slices.ContainsFunc(batch, func(p *proposal) bool { return p.notice != nil }) && 2*len(batch) <= raftlog.BatchEntriesMax {
+		clock = forwardNotices
+		for _, p := range batch {
+			entries, size = append(entries, p.notice), size+len(p.notice)+5
+		}
 	}
 	payload := raftlog.AppendBatch(make([]byte, 0, size), clock, entries...)
 	if cc := n.calls.live(v.id); cc != nil {
@@ -222,15 +231,23 @@ func (n *Node) servePropose(payload []byte, reply func([]byte, error)) {
 		reply(nil, err)
 		return
 	}
+	notices := make([][]byte, len(b.Entries))
+	if half := len(b.Entries) / 2; b.Clock == forwardNotices {
+		if len(b.Entries)%2 != 0 {
+			reply(nil, fmt.Errorf("%w: notices", raftlog.ErrCorrupt))
+			return
+		}
+		b.Entries, notices = b.Entries[:half], b.Entries[half:]
+	}
 	ps := make([]*proposal, len(b.Entries))
 	w := &waiter{then: func() { reply(encodeOutcomes(ps, n.leadership.ready.Load()), nil) }}
 	w.left.Store(int32(len(ps)))
 	backing := make([]proposal, len(b.Entries))
 	for i, e := range b.Entries {
-		backing[i] = proposal{data: e, costly: b.Clock == forwardCostly, wait: w}
+		backing[i] = proposal{data: e, notice: notices[i], costly: b.Clock == forwardCostly, wait: w}
 		ps[i] = &backing[i]
 	}
-	if !n.proposals.packer.queue.push(ps...) {
+	if !n.proposals.packer.push(ps...) {
 		reply(nil, errClosing)
 	}
 }

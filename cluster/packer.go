@@ -28,6 +28,7 @@ type outcome struct {
 type proposal struct {
 	data   []byte
 	costly bool    // raftlog.Entry.Costly
+	notice []byte  // raftlog.Entry.Notice
 	out    outcome // valid once wait.done has a value
 	wait   *waiter
 }
@@ -84,6 +85,25 @@ func newPacker(n *Node) *packer { return &packer{node: n, queue: newQueue()} }
 func (k *packer) run() { k.node.appliers.start(k.work) }
 
 func (k *packer) close() { failAll(k.queue.close(), errClosing) }
+
+// push queues proposals, and then serves their notices: whatever these cause comes later in the log. It returns false when the node closes.
+func (k *packer) push(ps ...*proposal) bool {
+	var notices [][]byte // A proposal may be finished, and used again, as soon as it is in the queue.
+	for _, p := range ps {
+		if len(p.notice) > 0 {
+			notices = append(notices, p.notice)
+		}
+	}
+	if !k.queue.push(ps...) {
+		return false
+	}
+	for _, notice := range notices {
+		if serve := k.node.calls.now[notice[0]].Load(); serve != nil {
+			_, _ = (*serve)(notice[1:]) // Nobody waits for an answer.
+		}
+	}
+	return true
+}
 
 // work puts one batch after the other into the log. One is under way at a time:
 // raft replicates them one by one, and what waits meanwhile shares the next.

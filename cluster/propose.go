@@ -74,6 +74,9 @@ func (p *proposals) run(ctx context.Context, e *raftlog.Entry, limit time.Durati
 		}
 		e.Request = raftlog.RequestID{Session: session, Lane: l.number, Sequence: l.sequence + 1}
 		t := attempts{node: n, data: n.encode(e), costly: e.Costly || e.Shares}
+		if !t.costly { // else later entries may overtake it
+			t.notice = e.Notice
+		}
 		if len(t.data) > raftlog.EntryBytesMax {
 			p.sessions.release(l)
 			return raftlog.Result{}, 0, errTooLarge(len(t.data))

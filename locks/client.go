@@ -24,6 +24,8 @@ type Peers interface {
 	Members() []string
 	// CallLocks sends a message to the Serve of another node's Client.
 	CallLocks(ctx context.Context, id string, payload []byte) ([]byte, error)
+	// Notice makes a message for the leader's ServeNow the raftlog.Entry.Notice of an entry.
+	Notice(payload []byte) []byte
 	// ProposeWithin carries an entry through the log, unless a majority is out of reach for so long.
 	ProposeWithin(ctx context.Context, e *raftlog.Entry, limit time.Duration) (raftlog.Result, raftlog.Index, error)
 	// CatchUp waits until this node has applied all that is committed.
@@ -36,7 +38,6 @@ type Peers interface {
 	// AdvisoryWaits returns enough of the waits for advisory locks in that state to show every circle. The caller
 	// may change the list.
 	AdvisoryWaits() []AdvisoryWait
-	// Version is that of the log which is in force.
 }
 
 const (
@@ -283,10 +284,10 @@ func (c *Client) Serve(ctx context.Context, payload []byte) ([]byte, error) {
 	return c.serve(ctx, &m)
 }
 
-// ServeNow answers a message at once if it asks for locks that are free. Else ok is false,
+// ServeNow answers a message at once if it offers rows, or asks for locks that are free. Else ok is false,
 // and the message is for Serve.
 func (c *Client) ServeNow(payload []byte) (reply []byte, ok bool) {
-	if len(payload) == 0 || payload[0] != opAcquire {
+	if len(payload) == 0 || payload[0] != opAcquire && payload[0] != opOffer {
 		return nil, false
 	}
 	m, err := decodeMessage(payload)
@@ -294,7 +295,9 @@ func (c *Client) ServeNow(payload []byte) (reply []byte, ok bool) {
 	if err != nil || l == nil {
 		return nil, false
 	}
-	l.take(&m)
+	if l.take(&m); m.op == opOffer {
+		return nil, true
+	}
 	g, done := l.acquireNow(m.owner, &m.request)
 	return g.encode(), done
 }

@@ -95,6 +95,8 @@ func (m member) AppliedIndex() (index raftlog.Index) {
 	return index
 }
 
+func (member) Notice(payload []byte) []byte { return payload }
+
 func (m member) CallLocks(ctx context.Context, id string, payload []byte) ([]byte, error) {
 	var to *Client
 	var deaf bool

@@ -16,25 +16,28 @@ import (
 //	wait    byte
 //	want    uvarint
 //	width   uvarint
-//	flags   uvarint   1 yields, 2 wary
+//	flags   uvarint   1 yields, 2 wary, 4 jumps, 8 inherits, 16 only follows; the last two not before raftlog.HandOver is in force
 //	seen    uvarint   0 before raftlog.OutdatedRequests is in force, as is the flag wary
+//	only    an owner: its node as uvarint length and bytes, and uvarint
 //
 // and up to the end
 //
 //	of opAlive   uvarint owners
 //	of opGates   term, number, opened, fresh, recall, standing, how many are lost and these, then the gates; each as the row of an item
+//	of opOffer   for each offer: its row as an item, uvarint length and the values
 //	of others    items: uvarint relation, varint row, byte mode, byte scope; of a range varint last; in the mode Claims
 //	             also a byte that tells whether varint group, uvarint length and the values follow
 //
 // The answer to opAcquire:
 //
 //	outcome    byte
-//	flags      byte     1 waited, 2 held follows, 4 moved, 8 began follows, 16 for update follows
+//	flags      byte     1 waited, 2 held follows, 4 moved, 8 began follows, 16 for update follows, 32 inherited follows
 //	missed     uvarint
 //	committed  uvarint
 //	unknown    uvarint
 //	began      uvarint
 //	for update uvarint
+//	inherited  an owner, uvarint length and the values
 //	held       a byte for each item
 //	rivals     items, up to the end
 //
@@ -48,6 +51,7 @@ type message struct {
 	request Request
 	live    []uint64
 	gates   gateList
+	offers  []Offer
 }
 
 const (
@@ -63,6 +67,7 @@ const (
 	opWeak    // which weak locks of tables does the node have?
 	opWaits   // who waits for whom?
 	opExamine // is the owner, which waits for an advisory lock, in a circle?
+	opOffer   // the entry of the owner has its place in the log, and has changed these rows
 
 	nodeBytesMax = 256
 	liveMax      = 1 << 16 // owners in opAlive
@@ -79,7 +84,14 @@ func (m *message) encode() []byte {
 		run = m.gates.run
 	}
 	b := appendText(append(make([]byte, 0, 64+8*len(r.Items)), m.op), run)
-	b = appendNumbers(b, m.owner.ID, index, uint64(r.Wait), uint64(r.Want), uint64(r.Width), uint64(flag(r.Yields)|flag(r.Wary)<<1|flag(r.Jumps)<<2), uint64(r.Seen))
+	flags := flag(r.Yields) | flag(r.Wary)<<1 | flag(r.Jumps)<<2 | flag(r.Inherits)<<3 | flag(r.Only != Owner{})<<4
+	b = appendNumbers(b, m.owner.ID, index, uint64(r.Wait), uint64(r.Want), uint64(r.Width), uint64(flags), uint64(r.Seen))
+	if r.Only != (Owner{}) {
+		b = appendOwner(b, r.Only)
+	}
+	for _, offer := range m.offers {
+		b = appendText(appendItem(b, Item{Key: offer.Row, Mode: ForNoKeyUpdate}), offer.Values)
+	}
 	switch g := &m.gates; m.op {
 	case opAlive:
 		return appendNumbers(b, m.live...)
@@ -123,7 +135,7 @@ func (d *reader) gates(run string) gateList {
 
 func decodeMessage(b []byte) (message, error) {
 	d := reader{b: b}
-	m := message{op: d.byte(), owner: Owner{d.text(nodeBytesMax), d.uvarint()}}
+	m := message{op: d.byte(), owner: d.owner()}
 	if index := d.uvarint(); m.op == opRelease {
 		m.index = raftlog.Index(index)
 	} else {
@@ -136,6 +148,9 @@ func decodeMessage(b []byte) (message, error) {
 	}
 	r.Wait, r.Want, r.Width = Wait(wait), int(want), int(width)
 	r.Yields, r.Wary, r.Jumps, r.Seen = flags&1 != 0, flags&2 != 0, flags&4 != 0, raftlog.Index(seen)
+	if r.Inherits = flags&8 != 0; flags&16 != 0 {
+		r.Only = d.owner()
+	}
 	if m.op == opGates {
 		m.gates = d.gates(m.owner.Node)
 	}
@@ -143,11 +158,14 @@ func decodeMessage(b []byte) (message, error) {
 		switch m.op {
 		case opAlive:
 			m.live = append(m.live, d.uvarint())
+		case opOffer:
+			m.offers = append(m.offers, Offer{d.item().Key, d.text(OfferBytesMax)})
 		default:
 			r.Items = append(r.Items, d.item())
 		}
-		d.bad = d.bad || len(m.live) > liveMax || len(r.Items) > 2*itemsMax
+		d.bad = d.bad || len(m.live) > liveMax || len(r.Items) > 2*itemsMax || len(m.offers) > OffersMax
 	}
+	d.bad = d.bad || r.Inherits && (len(r.Items) != 1 || r.Items[0].Key.Scope != OneRow || r.Items[0].Mode != ForNoKeyUpdate || r.Wait > Fail)
 	return m, d.err()
 }
 
@@ -169,6 +187,10 @@ func (d *reader) text(bytesMax uint64) string {
 	}
 	return string(d.take(int(n)))
 }
+
+func appendOwner(b []byte, o Owner) []byte { return appendNumbers(appendText(b, o.Node), o.ID) }
+
+func (d *reader) owner() Owner { return Owner{d.text(nodeBytesMax), d.uvarint()} }
 
 func appendItem(b []byte, it Item) []byte {
 	b = binary.AppendUvarint(b, uint64(it.Key.Relation))
@@ -254,13 +276,16 @@ func flag(on bool) byte {
 }
 
 func (g *Grant) encode() []byte {
-	b := append(make([]byte, 0, 24+len(g.Held)), byte(g.Outcome), flag(g.Waited)|flag(g.Held != nil)<<1|flag(g.Moved)<<2|flag(g.Began != 0)<<3|flag(g.ForUpdate != 0)<<4)
+	b := append(make([]byte, 0, 24+len(g.Held)), byte(g.Outcome), flag(g.Waited)|flag(g.Held != nil)<<1|flag(g.Moved)<<2|flag(g.Began != 0)<<3|flag(g.ForUpdate != 0)<<4|flag(g.Inherited != nil)<<5)
 	b = appendNumbers(b, uint64(g.at), uint64(g.committed), uint64(g.unknown))
 	if g.Began != 0 {
 		b = appendNumbers(b, uint64(g.Began))
 	}
 	if g.ForUpdate != 0 {
 		b = appendNumbers(b, uint64(g.ForUpdate))
+	}
+	if g.Inherited != nil {
+		b = appendText(appendOwner(b, g.Inherited.From), g.Inherited.Values)
 	}
 	for _, h := range g.Held {
 		b = append(b, flag(h))
@@ -283,6 +308,9 @@ func decodeGrant(b []byte, r *Request) (Grant, error) {
 	}
 	if flags&16 != 0 {
 		g.ForUpdate = raftlog.Index(d.uvarint())
+	}
+	if flags&32 != 0 {
+		g.Inherited = &Inheritance{d.owner(), d.text(OfferBytesMax)}
 	}
 	if flags&2 != 0 {
 		for _, h := range d.take(len(r.Items)) {

@@ -15,6 +15,8 @@ func TestCodec(t *testing.T) {
 	for _, want := range []message{
 		sample(),
 		{op: opAlive, owner: Owner{"node", 3 << 32}, live: []uint64{1 << 32, 2<<32 | 7}},
+		{op: opAcquire, owner: Owner{"node", 5}, request: Request{Items: []Item{OnRow(1, 2, ForNoKeyUpdate)}, Inherits: true, Only: Owner{"other", 6}}},
+		{op: opOffer, owner: Owner{"node", 5}, offers: []Offer{{Key{Relation: 1, Row: -2}, "values"}, {Key{Relation: 3}, "more"}}},
 		{op: opRelease, owner: Owner{"node", 5}, index: 77},
 		{op: opGates, owner: Owner{Node: "node"}, gates: gateList{run: "node", term: 2, number: 3, opened: 4, fresh: 1, recall: true, closed: []gate{7 | readsGate, 8}}},
 	} {
@@ -29,7 +31,7 @@ func TestCodec(t *testing.T) {
 			t.Errorf("%d of %d bytes are accepted", i, len(b))
 		}
 	}
-	for _, want := range []Grant{{Outcome: Deadlock, at: 1, Waited: true}, {Outcome: Outdated, at: 2, committed: 7}, {committed: 1 << 50, unknown: 3, Held: []bool{true, false, true, true}, Rivals: whole.request.Items[3:]}} {
+	for _, want := range []Grant{{Inherited: &Inheritance{Owner{"other", 6}, "values"}, Held: make([]bool, 4)}, {Outcome: Deadlock, at: 1, Waited: true}, {Outcome: Outdated, at: 2, committed: 7}, {committed: 1 << 50, unknown: 3, Held: []bool{true, false, true, true}, Rivals: whole.request.Items[3:]}} {
 		if got, err := decodeGrant(want.encode(), &whole.request); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%+v, %v", got, err)
 		}

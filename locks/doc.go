@@ -26,6 +26,7 @@
 //	Landing                          SIRead
 //	Committing                       Replacing
 //
+// The lock of a hot row passes on when its holder's entry has its place in the log (handover.go).
 // A large statement locks ranges of rows (ranges.go). Rows that exclude each other otherwise than by a unique key have claims in the place of locks (claim.go).
 //
 // # Faults

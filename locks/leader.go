@@ -139,6 +139,8 @@ func (l *leader) take(m *message) {
 		l.table.Release(m.owner, m.index)
 	case opUndo:
 		l.table.Undo(m.owner, m.request.number, m.request.Items)
+	case opOffer:
+		l.table.Offer(m.owner, m.offers)
 	case opAlive:
 		slices.Sort(m.live)
 		l.releaseAll(func(o Owner) bool {

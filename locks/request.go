@@ -122,6 +122,10 @@ type Request struct {
 	Wary bool
 	// Jumps, with Fail, lets an owner that holds a table in some mode pass those who wait for the table.
 	Jumps bool
+	// Inherits, of a request for one row ForNoKeyUpdate with Seen, tells that it need not wait for holders who offer the row (handover.go).
+	Inherits bool
+	// Only, with Outlast, is the one holder to wait for. It is zero for all.
+	Only Owner
 	// Patience is for how long the leader may be out of reach, 0 for ever. It is not sent.
 	Patience time.Duration
 
@@ -169,6 +173,8 @@ type Grant struct {
 	Began raftlog.Index
 	// ForUpdate is the last commit of an owner who had one of the rows FOR UPDATE that the request has FOR KEY SHARE, or 0.
 	ForUpdate raftlog.Index
+	// Inherited is set where the request Inherits, and others still hold the row.
+	Inherited *Inheritance
 
 	at        int           // the number of Missed among the items
 	committed raftlog.Index // the last commit of an owner whose lock excluded one of these
@@ -183,7 +189,7 @@ func (g *Grant) Join(other Grant) {
 	g.Outcome, g.Missed, g.Waited = other.Outcome, other.Missed, g.Waited || other.Waited
 	g.Moved, g.Rivals = g.Moved || other.Moved, append(g.Rivals, other.Rivals...)
 	g.committed, g.unknown, g.Began = max(g.committed, other.committed), max(g.unknown, other.unknown), max(g.Began, other.Began)
-	g.ForUpdate = max(g.ForUpdate, other.ForUpdate)
+	g.ForUpdate, g.Inherited = max(g.ForUpdate, other.ForUpdate), cmp.Or(other.Inherited, g.Inherited)
 }
 
 // Held is a lock that an owner holds or waits for.

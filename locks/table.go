@@ -36,6 +36,7 @@ type owner struct {
 	gates   map[gate]struct{}      // that its requests have needed closed
 	waiter  *waiter                // nil while it waits for nothing
 	request *Request               // the one that is being served; an earlier one is given up
+	offers  []Offer                // since its last request (handover.go)
 	gaveUp  uint64                 // the number of the last request that it has given up
 	lapse   *time.Timer            // ends its SIRead locks; nil while it has none
 
@@ -126,7 +127,7 @@ func (t *Table) wanted(o *owner, r *Request) *Request {
 	ends := &Request{}
 	for _, it := range r.Items {
 		for i, l := 0, t.locks[it.Key]; l != nil && i < len(l.holders); i++ {
-			if h := l.holders[i]; h.owner != o && h.modes&conflicts[it.Mode] != 0 {
+			if h := l.holders[i]; h.owner != o && h.modes&conflicts[it.Mode] != 0 && (r.Only == Owner{} || r.Only == h.owner.Owner) {
 				key := Key{Scope: lifetime, Row: h.owner.serial}
 				t.hold(t.lock(key), h.owner, Exclusive)
 				ends.Items = append(ends.Items, Item{Key: key, Mode: Share})
@@ -156,7 +157,7 @@ func (t *Table) begin(name Owner, r *Request) (*owner, Grant) {
 		return nil, Grant{Outcome: Abandoned}
 	}
 	t.dequeue(o.waiter)
-	o.request = r
+	o.request, o.offers = r, nil
 	for g := range r.gates {
 		o.gates[g] = struct{}{}
 	}
@@ -187,6 +188,9 @@ func (t *Table) advance(o *owner, r *Request, g *Grant) (next Item, done bool) {
 		case !busy:
 			if g.Held != nil {
 				g.Held[g.at] = true
+			}
+			if r.Inherits {
+				g.Inherited = t.locks[it.Key].inheritance(o)
 			}
 			if t.noteClaim(o, it); it.Key.Scope == RowRange {
 				t.tellRange(it, g)
@@ -228,7 +232,7 @@ func (t *Table) takeItem(o *owner, it Item, r *Request) (next Item, busy, passin
 // take takes a lock unless others hold it or, if the request is fair, wait for it.
 func (t *Table) take(o *owner, it Item, fair bool) bool {
 	l := t.lock(it.Key)
-	if l.heldByOthers(o)&conflicts[it.Mode] != 0 {
+	if l.heldByOthers(o)&conflicts[it.Mode] != 0 && !(t.mayInherit(o, l) && (l.heldBy(o, it.Mode) || t.onlyHeirsWait(l))) {
 		return false
 	}
 	// Who holds the lock in a weaker mode does not queue behind those who wait for it.
@@ -334,11 +338,13 @@ func (t *Table) dequeue(w *waiter) {
 // forgets a lock that nobody wants.
 func (t *Table) wake(l *lock) {
 	var ahead modeSet
+	heirsWait := false // Somebody who wants no offer has come first.
 	l.queue = slices.DeleteFunc(l.queue, func(w *waiter) bool {
-		if (ahead|l.heldByOthers(w.owner))&conflicts[w.mode] != 0 {
+		if (ahead|l.heldByOthers(w.owner))&conflicts[w.mode] != 0 && (heirsWait || !t.mayInherit(w.owner, l)) {
 			if l.key.Scope != OneRow {
 				ahead |= w.mode.bit()
 			}
+			heirsWait = heirsWait || !t.wantsOffer(w.owner, l.key)
 			return false
 		}
 		t.hold(l, w.owner, w.mode)

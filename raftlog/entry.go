@@ -265,6 +265,9 @@ type Entry struct {
 	// and the bytes of the pages that its transaction has changed in a workspace, if it has run in one.
 	Grows   bool
 	Dirties int64
+	// Notice is not written either. It is a call that the leader serves as soon as the entry has its place in the order of the log:
+	// the number of a method, and its payload. It may be nil.
+	Notice []byte
 }
 
 // Control returns the kind of a control entry, or 0.

@@ -70,6 +70,7 @@ const (
 	Levels                // a database has a level, 15 or 18, and at 18 the objects that only 18's catalogs can describe
 	ExtensionObjects      // extensions own tables and SQL: pg_cron, and those that are installed from their own files
 	RowVersions           // each write gives its rows a version, which is xmin
+	HandOver              // the lock of a hot row passes on before its holder has committed
 
 	featureCount
 )
@@ -126,6 +127,7 @@ var formats = [featureCount]Version{
 	Levels:                Version7,
 	ExtensionObjects:      Version7,
 	RowVersions:           Version7,
+	HandOver:              Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

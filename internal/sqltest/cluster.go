@@ -51,6 +51,7 @@ type Node struct {
 
 	cluster  *Cluster
 	handlers [256]cluster.Handler
+	quick    [256]cluster.NowHandler
 	server   *pgwire.Server
 	proposer proposer
 	entries  chan logged // to be applied; of the first node none

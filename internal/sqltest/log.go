@@ -122,6 +122,7 @@ func (n *Node) Propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, r
 		opened, _ := l.append(&raftlog.Entry{Database: e.Database, Operations: []raftlog.Operation{{Kind: raftlog.OpOpenSession}}})
 		n.proposer.sessions[e.Database] = opened.Number
 	}
+	n.cluster.ServeNotice(e)
 	n.proposer.sequence++
 	e.Request = raftlog.RequestID{Session: n.proposer.sessions[e.Database], Sequence: n.proposer.sequence}
 	result, err := l.append(e)

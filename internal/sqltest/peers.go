@@ -58,8 +58,18 @@ func (n *Node) Members() (ids []string) {
 // Handle registers what Call calls.
 func (n *Node) Handle(method uint8, h cluster.Handler) { n.handlers[method] = h }
 
-// HandleNow does nothing: no call has to be quick.
-func (*Node) HandleNow(uint8, cluster.NowHandler) {}
+// HandleNow registers what ServeNotice calls. No other call has to be quick.
+func (n *Node) HandleNow(method uint8, h cluster.NowHandler) { n.quick[method] = h }
+
+// ServeNotice has the leader serve the notice of an entry, as it does when the entry has its place in the log.
+func (c *Cluster) ServeNotice(e *raftlog.Entry) {
+	if len(e.Notice) == 0 {
+		return
+	}
+	if _, err := c.Nodes[0].quick[e.Notice[0]](e.Notice[1:]); err != nil {
+		c.t.Error(err)
+	}
+}
 
 // PushCommit does nothing: all nodes follow soon.
 func (*Node) PushCommit() {}

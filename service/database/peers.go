@@ -141,6 +141,11 @@ func (w within) CallLocks(ctx context.Context, id string, payload []byte) ([]byt
 	return w.call(ctx, id, lockMethod, payload)
 }
 
+func (w within) Notice(payload []byte) []byte {
+	method, payload := w.address(lockMethod, payload)
+	return append([]byte{method}, payload...)
+}
+
 func (w within) call(ctx context.Context, id string, method uint8, payload []byte) ([]byte, error) {
 	method, payload = w.address(method, payload)
 	return w.Call(ctx, id, method, payload)
