@@ -18,6 +18,8 @@ var (
 		"Transactions of this node's clients. The outcome is commit or rollback.", []string{"outcome"}, nil)
 	replayedMetric = prometheus.NewDesc("polyreme_replayed_rows_total",
 		"Row changes that the open transactions of this node's clients have written again, because others had changed their rows or tables.", nil, nil)
+	inheritedMetric = prometheus.NewDesc("polyreme_inherited_rows_total",
+		"Updates of this node's clients that have taken over a hot row from a transaction which was still committing.", nil, nil)
 	errorsMetric = prometheus.NewDesc("polyreme_errors_total",
 		"Errors that this node's clients were sent, by SQLSTATE and its first two characters.", []string{"class", "code"}, nil)
 	databaseMetric  = prometheus.NewDesc("polyreme_database_bytes", "Bytes of a database on this node's disk, with its write-ahead log.", []string{"database"}, nil)
@@ -31,7 +33,7 @@ var (
 var alertedCodes = []string{"08007", "40001", "40P01", "53100", "53300", "58000", "58030", "58P01", "XX000", "XX001", "XX002"}
 
 func (clientMetrics) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{statementsMetric, lockWaitsMetric, transactionsMetric, replayedMetric, errorsMetric, databaseMetric, slotBytesMetric, slotLostMetric, subscriptionMetric} {
+	for _, d := range []*prometheus.Desc{statementsMetric, lockWaitsMetric, transactionsMetric, replayedMetric, inheritedMetric, errorsMetric, databaseMetric, slotBytesMetric, slotLostMetric, subscriptionMetric} {
 		to <- d
 	}
 }
@@ -45,6 +47,7 @@ func (n clientMetrics) Collect(to chan<- prometheus.Metric) {
 	to <- prometheus.MustNewConstMetric(transactionsMetric, prometheus.CounterValue, float64(t.Commits.Load()), "commit")
 	to <- prometheus.MustNewConstMetric(transactionsMetric, prometheus.CounterValue, float64(t.Rollbacks.Load()), "rollback")
 	to <- prometheus.MustNewConstMetric(replayedMetric, prometheus.CounterValue, float64(t.Replayed.Load()))
+	to <- prometheus.MustNewConstMetric(inheritedMetric, prometheus.CounterValue, float64(t.Inherited.Load()))
 	counts := t.Errors()
 	for _, code := range alertedCodes {
 		counts[code] += 0

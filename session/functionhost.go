@@ -423,7 +423,7 @@ func (h *functionHost) Within(ctx context.Context, f func() error) (err error) {
 	}
 	needTransaction(h.client)
 	tx, name := h.client.Tx(), fmt.Sprintf("\x00%d", h.calls.within)
-	if err := tx.Savepoint(name); err != nil {
+	if err := tx.Savepoint(ctx, name); err != nil {
 		return err
 	}
 	h.calls.within++

@@ -104,7 +104,7 @@ func (s *Session) savepoint(ctx context.Context, t *ast.TransactionStmt, r *pgwi
 	}
 	switch t.Kind {
 	case ast.TransSavepoint:
-		if err := tx.Savepoint(t.Name); err != nil {
+		if err := tx.Savepoint(ctx, t.Name); err != nil {
 			return err
 		}
 		r.CommandComplete("SAVEPOINT")

@@ -5,6 +5,7 @@ import (
 
 	"polyreme/locks"
 	"polyreme/raftlog"
+	"polyreme/txn/rowlocks"
 )
 
 // UPDATE and DELETE by key
@@ -17,15 +18,21 @@ import (
 type firstLook struct {
 	state raftlog.Index
 	found bool        // it has found a row, and asked for its lock
+	row   locks.Key   // of that lock
 	grant locks.Grant // of that lock
+	heir  bool        // it may inherit the row (handover.go)
 }
 
 // changeByKey runs such a write at READ COMMITTED.
 func (t *Transaction) changeByKey(ctx context.Context, p *Portal) (raftlog.StatementResult, error) {
-	look, held := firstLook{state: t.viewOf(p).Index()}, len(t.locks.Items())
+	look, held := firstLook{state: t.viewOf(p).Index(), heir: t.mayInherit(p.Plan)}, len(t.locks.Items())
 	p.byKey = &look
 	result, failure := t.runModify(ctx, p)
-	p.byKey = nil
+	if p.byKey = nil; look.grant.Inherited != nil && t.stands() {
+		return t.inherit(ctx, p, &look)
+	} else if failure == nil && result.Changed == 1 && look.grant.Waited {
+		t.hot.awaited = append(t.hot.awaited, look.row)
+	}
 	missed := failure == nil && result.Changed == 0 || dependsOnData(failure) && !look.found
 	if !missed || !t.stands() || look.began(p) != 0 {
 		return result, failure
@@ -53,9 +60,12 @@ func (l *firstLook) began(p *Portal) raftlog.Index {
 }
 
 // note takes down the grant for the row that the write has found. There may be no look.
-func (l *firstLook) note(g locks.Grant) {
-	if l != nil {
-		l.found = true
-		l.grant.Join(g)
+func (l *firstLook) note(rows []rowlocks.Row, g locks.Grant) {
+	if l == nil {
+		return
 	}
+	if l.found = true; len(rows) == 1 {
+		l.row = rows[0].Key
+	}
+	l.grant.Join(g)
 }

@@ -74,6 +74,7 @@ type Node struct {
 	Sizes      cumulative.Sizes
 	LockWaits  *cumulative.Histogram
 	Replayed   *atomic.Uint64 // cumulative.Traffic.Replayed
+	Inherited  *atomic.Uint64 // cumulative.Traffic.Inherited
 }
 
 // Host is the session of a client, as its transactions see it.

@@ -89,6 +89,8 @@ func (t *Transaction) commitScript(ctx context.Context) error {
 		case result.Status == raftlog.SchemaChanged:
 			err = t.followSchema(ctx)
 		case result.Status == raftlog.Outdated && result.Statement >= len(t.lockConditions()):
+		case result.Status == raftlog.Conflict && len(t.hot.unconfirmed) > 0:
+			err = t.confirm(ctx)
 		case result.Status == raftlog.Conflict:
 			return t.explainConflict(ctx, &result)
 		default:
@@ -108,6 +110,11 @@ func (t *Transaction) commitScript(ctx context.Context) error {
 func (t *Transaction) beforeEntry(ctx context.Context) error {
 	if !t.script.Writes() {
 		return nil
+	}
+	if t.xact != 0 { // The log's refusal would be the outcome of its id.
+		if err := t.confirm(ctx); err != nil {
+			return err
+		}
 	}
 	if err := t.checkDeferred(ctx); err != nil {
 		return err

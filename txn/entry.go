@@ -111,6 +111,9 @@ func (t *Transaction) entry(ctx context.Context, staged *staging.Stages) (_ *raf
 	}
 	if !t.keepsLocks {
 		e.Owner = t.locks.Name()
+		if e.Notice, err = t.offers(); err != nil {
+			return nil, err
+		}
 	}
 	operations, last, err := s.Operations(t.allSettings, func(op *raftlog.Operation, add func(raftlog.Operation)) error {
 		return t.unlist(op, func(part *raftlog.Operation) error {

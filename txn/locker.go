@@ -279,6 +279,7 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 		} else {
 			r.Items = rowlocks.Condensed(t.locks, k.locked, r.Items, t.locksRanges() && k.moves < rangeMovesMax)
 		}
+		r.Inherits = k.portal.byKey != nil && k.portal.byKey.heir && len(k.asked) == 1 && r.Items[0].Key.Scope == locks.OneRow && r.Items[0].Mode == locks.ForNoKeyUpdate
 		got, err := t.lockFound(k.ctx, &k.view, t.space.Index, r)
 		if g.Join(got); g.Moved && !p.Rival {
 			return false, errMoved()
@@ -287,8 +288,10 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 		}
 		rows = rows[n:]
 	}
-	if k.portal.byKey.note(g); gone >= 0 {
+	if k.portal.byKey.note(k.asked, g); gone >= 0 {
 		return false, script.Conflict(nil)
+	} else if g.Inherited != nil {
+		return false, errInherited
 	}
 	if k.needed = max(k.needed, t.lastHeld(g)); !t.oneSnapshot() {
 		k.needed = t.index

@@ -183,7 +183,9 @@ type lockedTable struct {
 func (t *Transaction) lockRows(ctx context.Context, r locks.Request) (locks.Grant, error) {
 	r.Patience, r.Yields = t.settings.CommitTimeout, t.yields
 	g, err := t.requestUnchanged(ctx, r)
-	t.index = max(t.index, t.lastHeld(g))
+	if g.Inherited == nil { // An heir has the row without waiting for that state.
+		t.index = max(t.index, t.lastHeld(g))
+	}
 	if err != nil || !t.isolated() || r.Wait == locks.Skip || t.reader == nil || t.index <= t.reader.Index {
 		return g, err
 	}

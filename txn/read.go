@@ -27,6 +27,9 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 	if err := c.FlushBefore(ctx, p); err != nil {
 		return err
 	}
+	if err := c.confirmBefore(ctx, p.Plan); err != nil {
+		return err
+	}
 	if p.Cursor { // it may outlive the query that has called its function
 		defer c.Calling(false)()
 	}

@@ -117,6 +117,9 @@ func (r *replayer) fit(ctx context.Context, st *script.Step) (*script.Step, erro
 // run does in the workspace what a step has done.
 func (r *replayer) run(ctx context.Context, st *script.Step) error {
 	t := r.tx
+	if st.Inherits != nil {
+		return t.assume(st)
+	}
 	if st.OnSnapshot != nil && t.onSnapshot() {
 		return r.operations(ctx, st, allOf(st.OnSnapshot))
 	}

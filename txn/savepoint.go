@@ -58,11 +58,14 @@ func (t *Transaction) Renewed(table uint32) bool {
 }
 
 // Savepoint is SAVEPOINT.
-func (t *Transaction) Savepoint(name string) error {
+func (t *Transaction) Savepoint(ctx context.Context, name string) error {
 	if name == restartSavepoint {
 		return t.setRestart()
 	}
 	if err := t.writeHeldBack(nil); err != nil {
+		return err
+	}
+	if err := t.confirm(ctx); err != nil {
 		return err
 	}
 	if t.space != nil {

@@ -65,6 +65,9 @@ func (t *Transaction) behind(ctx context.Context, p *plans.Plan) (bool, error) {
 	if len(p.Touches) == 0 && !p.Effects.Has(effect.SequenceRows|effect.ReadsByCalls) {
 		return false, nil
 	}
+	if err := t.outlastAll(ctx); err != nil {
+		return false, err
+	}
 	err := t.reach(ctx, raftlog.Interest{})
 	return err == nil && t.lacks(max(t.acknowledged, t.index, t.admitted), p), err
 }

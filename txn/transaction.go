@@ -70,6 +70,7 @@ type Transaction struct {
 	unmet bool
 	met   time.Duration
 	reads heldReads
+	hot   hotRows
 
 	exports []*export // the snapshots that others may import
 

@@ -18,6 +18,9 @@ import (
 // Prepare is Commit, but the log keeps the transaction for later, as op says (raftlog.OpPrepare).
 func (c *Client) Prepare(ctx context.Context, op raftlog.Operation) error {
 	err := c.tx.fireDeferred(ctx, nil) // they take locks, too
+	if err == nil {
+		err = c.tx.confirm(ctx)
+	}
 	if c.tx.endReads(); err == nil {
 		err = c.tx.expectReads(ctx)
 	}

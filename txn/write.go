@@ -81,6 +81,9 @@ func (t *Transaction) write(ctx context.Context, p *Portal, hold func() Answer) 
 	if err := t.writeHeldBack(p.Plan); err != nil {
 		return result, false, err
 	}
+	if err := t.confirmBefore(ctx, p.Plan); err != nil {
+		return result, false, err
+	}
 	if err := t.workAhead(ctx, p); err != nil {
 		return result, false, err
 	}
@@ -103,6 +106,9 @@ func (t *Transaction) write(ctx context.Context, p *Portal, hold func() Answer) 
 
 // writeNow runs a write in the workspace.
 func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
+	if err := t.confirmBefore(ctx, p.Plan); err != nil { // A held write may have inherited a row meanwhile.
+		return result, err
+	}
 	if err := t.makeRoom(); err != nil {
 		return result, err
 	}

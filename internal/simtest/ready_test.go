@@ -16,6 +16,14 @@ import (
 // status returns the status code with which a member answers a request over HTTP.
 func (c *cluster) status(m *member, path string) int {
 	c.t.Helper()
+	response := c.get(m, path)
+	response.Body.Close()
+	return response.StatusCode
+}
+
+// get asks a member over HTTP. The caller closes the body.
+func (c *cluster) get(m *member, path string) *http.Response {
+	c.t.Helper()
 	host := c.net.Host(clientHost)
 	client := http.Client{Transport: &http.Transport{
 		DisableKeepAlives: true,
@@ -25,8 +33,7 @@ func (c *cluster) status(m *member, path string) int {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	response.Body.Close()
-	return response.StatusCode
+	return response
 }
 
 // TestReadyOnlyWhenCaughtUp: a node that hears the leader, but has yet to apply what was acknowledged, is not ready.

@@ -19,6 +19,7 @@ var (
 var usualSeeds = map[string]int{
 	"TestSimulation": 30, "TestSimulationOfTransactions": 30, "TestSimulationOfLoads": 6, "TestSimulationOfDatabases": 4,
 	"TestSimulationOfMigrations": 2, "TestSimulationOfMembers": 2, "TestSimulationOfLyingStores": 3, "TestSimulationOfEncryption": 2,
+	"TestSimulationOfHotRows": 3,
 }
 
 // TestMain lets the heap grow further between two collections than a node does: a simulation has little

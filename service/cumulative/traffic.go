@@ -41,6 +41,8 @@ type Traffic struct {
 	Commits, Rollbacks    atomic.Uint64
 	// Replayed counts the row changes that open transactions have written again, onto a newer state.
 	Replayed atomic.Uint64
+	// Inherited counts the updates that have got their row from a transaction which was still committing.
+	Inherited atomic.Uint64
 
 	mu     sync.Mutex // guards errors
 	errors map[string]uint64

@@ -18,8 +18,18 @@ type Layout struct {
 }
 
 // Layout describes the table whose row changes. It may be kept.
-func (h *Change) Layout() Layout {
-	table := h.table()
+func (h *Change) Layout() Layout { return layoutOf(h.table()) }
+
+// Layout describes a table that a statement of the connection has used.
+func (c *Conn) Layout(table string) (Layout, error) {
+	parsed, err := c.parsedTable(table)
+	if err != nil {
+		return Layout{}, err
+	}
+	return layoutOf(at[lib.TTable](parsed)), nil
+}
+
+func layoutOf(table *lib.TTable) Layout {
 	var l Layout
 	for i := range int(table.FnCol) {
 		if name := libc.GoString(columnAt(table, i).FzCnName); !IsDropped(name) {

@@ -55,6 +55,9 @@ type Step struct {
 	OnSnapshot []raftlog.Operation
 	Removes    []locks.Item // InOrder
 
+	// Inherits, of a Check without operations, gives a row the values that the next step has found in it; or nil.
+	Inherits *Inheritance
+
 	// Ahead, of DDL, is what its operations have no need to do any more; or nil.
 	Ahead *Ahead
 
