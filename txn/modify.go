@@ -134,7 +134,12 @@ func (t *Transaction) execute(ctx context.Context, p *Portal, w Writing, take fu
 }
 
 // RowVersion is the version that the transaction gives the rows which it writes.
-func (t *Transaction) RowVersion() int64 { return builtin.VersionAt(t.moment) }
+func (t *Transaction) RowVersion() int64 {
+	if t.version == 0 {
+		t.version = builtin.VersionAt(t.moment)
+	}
+	return t.version
+}
 
 // Writes counts the statements of the transaction that have changed rows, also those of functions.
 func (t *Transaction) Writes() int { return t.writes }

@@ -40,6 +40,7 @@ type Transaction struct {
 	phase   Phase
 	queried bool // a statement has seen data: the modes stay
 	moment  raftlog.Moment
+	version int64           // RowVersion, or 0 before it is needed
 	initial *settings.State // the settings to return to on rollback
 	end     time.Time       // by transaction_timeout; zero for never
 	xact    int64           // its id, 0 for none
