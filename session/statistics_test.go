@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"polyreme/internal/sqltest"
 )
@@ -132,4 +134,18 @@ func TestSizes(t *testing.T) {
 	sqltest.Expect(t, writer, "ROLLBACK; TRUNCATE t; CREATE TABLE sizes(n int8)", "")
 	sqltest.Expect(t, reader, "INSERT INTO sizes VALUES (pg_relation_size('t')) RETURNING n", "4096")
 	sqltest.Expect(t, reader, "SELECT (pg_relation_size('pg_tables'), pg_relation_size(1))", "(0,)")
+}
+
+func TestAutovacuumSetting(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := sqltest.Start(t, 1).Nodes[0].Connect()
+		must(t, c, "ALTER SYSTEM SET autovacuum = false")
+		must(t, c, "CREATE TABLE t AS SELECT generate_series(1, 5000) AS n")
+		const analyzed = "SELECT count(*) FROM pg_stats WHERE tablename = 't'"
+		time.Sleep(time.Minute)
+		sqltest.Expect(t, c, analyzed, "0")
+		must(t, c, "ALTER SYSTEM RESET autovacuum")
+		time.Sleep(time.Minute)
+		sqltest.Expect(t, c, analyzed, "1")
+	})
 }

@@ -46,6 +46,8 @@ func TestRegress(t *testing.T) {
 	node.Start()
 	node.WaitReady()
 	node.MustQuery("CREATE DATABASE " + database)
+	// PostgreSQL is through a file before its autovacuum wakes up. Here new statistics would come between any two statements, and change plans.
+	node.MustQuery("ALTER SYSTEM SET autovacuum = off")
 	setup := &replayed{file: setupFile, player: &player{oids: map[string]string{}}, reasons: reasons, spoiled: map[string]bool{}, tied: map[string][]string{}}
 	setup.replay(t, node, oracle, []string{setupFile})
 	node.Stop()
@@ -253,7 +255,7 @@ func checkScores(t *testing.T, r report) {
 	t.Helper()
 	scores := readScores(t)
 	for name, got := range r {
-		// Whether a plan has PostgreSQL's very text depends on when the node has analyzed its tables, so both outcomes count alike.
+		// Whether a plan has PostgreSQL's very text depends on the samples that the node has analyzed, so both outcomes count alike.
 		now := score{got.count[same] + got.count[accepted], got.count[different], got.count[foreign] + got.count[silent]}
 		was, known := scores[name]
 		if !known {

@@ -78,10 +78,12 @@ const (
 	Ident   = "polyreme.ident"
 	Audit   = "polyreme.audit"
 	Revoked = "polyreme.revoked_certificates"
+
+	Autovacuum = "autovacuum" // Here it only lets tables be analyzed without being asked for.
 )
 
 var ofCluster = []string{
-	LeaderFollowsWriters, LeaderZones, slotBytes, BackgroundWork,
+	LeaderFollowsWriters, LeaderZones, slotBytes, BackgroundWork, Autovacuum,
 	HBA, Ident, Audit, Revoked, "log_connections", "log_disconnections", "ssl_min_protocol_version",
 	Archive, ArchiveRetention, ArchiveStateInterval, ArchiveVerifyInterval, ArchiveKeepMonthly, ArchiveKeepYearly, ArchiveCopy,
 }

@@ -9,6 +9,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/level"
+	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
@@ -41,7 +42,7 @@ type watched struct {
 
 // Look is to be called again and again.
 func (w *Watcher) Look(ctx context.Context, cat *catalog.Catalog) {
-	if time.Now().Before(w.next) {
+	if time.Now().Before(w.next) || settings.OfCluster(cat.System, settings.Autovacuum) == "off" {
 		return
 	}
 	ctx, done := context.WithTimeout(ctx, roundLimit)
