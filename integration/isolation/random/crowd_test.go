@@ -30,6 +30,7 @@ const (
 func TestCrowds(t *testing.T) {
 	more, _ := filepath.Glob("testdata/crowds/*.txt")
 	eachTheme(t, func(t *testing.T, th *theme) {
+		t.Parallel()
 		synctest.Test(t, func(t *testing.T) {
 			nodes := sqltest.Start(t, sessionsMax).Nodes
 			conns := make([]*pgconn.PgConn, crowdSize)

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -24,10 +25,14 @@ func TestRandomSerializable(t *testing.T) {
 		t.Fatal(err)
 	}
 	postgres := connect(t, config)
+	var turn sync.Mutex // guards postgres
 	eachTheme(t, func(t *testing.T, th *theme) {
+		t.Parallel()
 		th.actions = slices.DeleteFunc(th.actions, notSerial.MatchString)
-		several := 0
-		for i, p := range onCluster(t, th, generateSerializable, "SERIALIZABLE") {
+		played, several := onCluster(t, th, generateSerializable, "SERIALIZABLE"), 0
+		turn.Lock()
+		defer turn.Unlock()
+		for i, p := range played {
 			s := serial{t: t, conn: postgres, theme: th, rows: p.rows, sessions: p.committed()}
 			if len(slices.Concat(s.sessions...)) > 1 {
 				several++
