@@ -4,10 +4,10 @@ tpcc_files=integration/bench/testdata/tpcc
 # tpcc_load PORT WAREHOUSES
 tpcc_load() { psql -X -q -p "$1" -v ON_ERROR_STOP=1 -v warehouses="$2" -f "$tpcc_files/load.sql"; }
 
-# tpcc_check PORT fails unless the consistency conditions hold.
+# tpcc_check PORT fails unless the consistency conditions hold. With nested loops PostgreSQL may take many minutes for them.
 tpcc_check() {
   local broken
-  broken=$(psql -X -At -p "$1" -v ON_ERROR_STOP=1 -f "$tpcc_files/consistency.sql")
+  broken=$(psql -X -Atq -p "$1" -v ON_ERROR_STOP=1 -c "SET enable_nestloop = off" -f "$tpcc_files/consistency.sql")
   [ -z "$broken" ] || { echo "TPC-C at port $1: these consistency conditions do not hold:" $broken >&2; return 1; }
 }
 
