@@ -36,7 +36,6 @@ const handOverStepsMax = 64
 type hotRows struct {
 	awaited     []locks.Key           // It has waited for these rows or inherited them, and changed them.
 	unconfirmed []*script.Inheritance // Also those of steps that were undone.
-	refuses     bool                  // It inherits nothing now.
 }
 
 // handsOver tells whether the transaction may offer and inherit rows.
@@ -50,7 +49,7 @@ func showsNoValues(p *plans.Plan) bool { return p.SelfContained && p.GoesByLocks
 // mayInherit tells whether an UPDATE by key that is about to run may inherit its row. No query may be open that would see the values, and
 // a transaction that can restart would keep the lock without them.
 func (t *Transaction) mayInherit(p *plans.Plan) bool {
-	return t.handsOver() && !t.hot.refuses && !t.restarts() && t.current == nil && len(t.space.open) == 0 && showsNoValues(p) && p.Catalog.RelationByOID(p.Target).Versioned
+	return t.handsOver() && !t.restarts() && t.current == nil && len(t.space.open) == 0 && showsNoValues(p) && p.Catalog.RelationByOID(p.Target).Versioned
 }
 
 // errInherited ends the first run of an UPDATE whose lock has come with newer values than the workspace has.
@@ -183,8 +182,8 @@ func (t *Transaction) updateAgain(ctx context.Context, at int) error {
 	if !t.script.Disinherit(at) {
 		return script.Conflict(nil)
 	}
-	defer func(now *settings.State) { t.settings, t.hot.refuses = now, false }(t.settings)
-	t.settings, t.hot.refuses = st.Settings, true
+	defer func(now *settings.State) { t.settings = now }(t.settings)
+	t.settings = st.Settings
 	t.changed.Lose()
 	p := &Portal{Plan: st.Plan, Params: st.Inherits.Params}
 	if err := t.takeState(ctx, p, true); err != nil {
