@@ -92,7 +92,7 @@ func Open(cfg Config) (*Node, error) {
 	n.reads.init(n)
 	n.search.node, n.search.removal = n, make(chan struct{})
 	n.end = sync.OnceValue(n.shutDown)
-	n.instance.node, n.warnings.node = n, n
+	n.instance.node, n.warnings.node, n.warnings.renew = n, n, make(chan struct{}, 1)
 	n.leadership.init(n)
 	n.proposals.init(n)
 	n.snapshots.node, n.snapshots.installs = n, newInstallWatch(n)

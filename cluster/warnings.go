@@ -26,7 +26,8 @@ const (
 type warnings struct {
 	node        *Node
 	now         atomic.Pointer[[]string]
-	unreachable atomic.Int64 // the number of members that are warned of
+	unreachable atomic.Int64  // the number of members that are warned of
+	renew       chan struct{} // ends the pause between two rounds
 
 	// These belong to the goroutine of run.
 	outages map[raft.ServerID]outage
@@ -45,6 +46,14 @@ func (n *Node) Warnings() []string {
 		return *now
 	}
 	return nil
+}
+
+// RenewWarnings has the node ask Config.Warnings now, and not only at the end of its period.
+func (n *Node) RenewWarnings() {
+	select {
+	case n.warnings.renew <- struct{}{}:
+	default:
+	}
 }
 
 const outageBegins = "no new connection to node "
@@ -77,10 +86,13 @@ func (w *warnings) run(ctx context.Context) {
 		}
 		w.now.Store(&all)
 		w.tell(all)
-		if !sleep(ctx, warningsPeriod) {
-			return
+		select {
+		case <-w.renew:
+		case <-time.After(warningsPeriod):
+			w.connect(ctx)
+		case <-ctx.Done():
 		}
-		if w.connect(ctx); ctx.Err() != nil {
+		if ctx.Err() != nil {
 			return
 		}
 	}

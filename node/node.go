@@ -455,6 +455,7 @@ func (n *Node) openServers() error {
 	n.console = console.New(consoleNode{n})
 	n.http = newHTTPServer(n.forOwnSite(n.withConsole(n.guarded(n.handler()))), n.log)
 	n.serves.Store(true)
+	n.cluster.RenewWarnings() // The first round may have come before the databases were open.
 	return nil
 }
 
