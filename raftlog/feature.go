@@ -71,6 +71,7 @@ const (
 	ExtensionObjects      // extensions own tables and SQL: pg_cron, and those that are installed from their own files
 	RowVersions           // each write gives its rows a version, which is xmin
 	HandOver              // the lock of a hot row passes on before its holder has committed
+	RowHashes             // a row change knows its row by row_hash
 
 	featureCount
 )
@@ -128,6 +129,7 @@ var formats = [featureCount]Version{
 	ExtensionObjects:      Version7,
 	RowVersions:           Version7,
 	HandOver:              Version7,
+	RowHashes:             Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

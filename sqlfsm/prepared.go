@@ -307,7 +307,7 @@ var errTooLargeToPrepare = pgerr.New(pgerr.ProgramLimitExceeded, "transaction is
 
 // rehearse tries an entry, and returns the columns changes and reads.
 func (t *twoPhase) rehearse(e *raftlog.Entry) (result raftlog.Result, kept []types.Value, err error) {
-	log := &rowLog{room: preparedBytesMax}
+	log := &rowLog{digest: rowSHA, room: preparedBytesMax}
 	if t.format.Has(raftlog.PreparedLocks) {
 		log.refusal = errTooLargeToPrepare
 	}

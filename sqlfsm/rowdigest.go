@@ -6,57 +6,86 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zeebo/xxh3"
+
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
 
-// rowDigest is the function that tells whether a row is as it was found: row_digest(column, …),
-// of all columns but the rowid. One changed row in 2^64 would pass for the same.
-const rowDigest = "row_digest"
+// rowDigest is a function of SQL that tells whether a row is as it was found. Its arguments are all columns but the rowid. One changed
+// row in 2^64 would pass for the same.
+type rowDigest struct {
+	name   string
+	encode func([]byte, types.Value) []byte
+	sum    func(encoded []byte) uint64
+}
+
+var (
+	// rowHash is that of raftlog.RowHashes. It costs a tenth of the other for a long value, which it does not copy.
+	rowHash = &rowDigest{"row_hash", appendShortened, xxh3.Hash}
+	// rowSHA is that of earlier formats, and of the changes that a prepared transaction keeps.
+	rowSHA = &rowDigest{"row_digest", raftlog.AppendValue, func(encoded []byte) uint64 {
+		sum := sha256.Sum256(encoded)
+		return binary.LittleEndian.Uint64(sum[:])
+	}}
+)
+
+// rowDigestOf returns the one that the entries of a format have.
+func rowDigestOf(format raftlog.Version) *rowDigest {
+	if format.Has(raftlog.RowHashes) {
+		return rowHash
+	}
+	return rowSHA
+}
+
+// appendShortened is raftlog.AppendValue, but a long value is represented by its hash.
+func appendShortened(dst []byte, v types.Value) []byte {
+	const shortBytesMax, hashed = 256, 0x80
+	if len(v.Bytes) <= shortBytesMax {
+		return raftlog.AppendValue(dst, v)
+	}
+	return binary.LittleEndian.AppendUint64(append(dst, hashed|byte(v.Kind)), xxh3.Hash(v.Bytes))
+}
 
 // rowDigestColumnsMax is how many arguments SQLite's functions may have.
 const rowDigestColumnsMax = 1000
 
-// digestRow returns the digest of a row whose values are encoded.
-func digestRow(encoded []byte) int64 {
-	sum := sha256.Sum256(encoded)
-	return int64(binary.LittleEndian.Uint64(sum[:]))
+// of returns the digest of the values of a row. That of a very wide one is the digest of those of its parts. scratch is memory that it may use.
+func (d *rowDigest) of(row []types.Value, scratch []byte) int64 {
+	if len(row) > rowDigestColumnsMax {
+		var parts []types.Value
+		for part := range slices.Chunk(row, rowDigestColumnsMax) {
+			parts = append(parts, types.IntValue(d.of(part, scratch)))
+		}
+		row = parts
+	}
+	for _, v := range row {
+		scratch = d.encode(scratch, v)
+	}
+	return int64(d.sum(scratch))
 }
 
-// digestOf returns the digest of the values of a row. That of a very wide one is the digest of those of
-// its parts. scratch is memory that it may use.
-func digestOf(row []types.Value, scratch []byte) int64 {
-	if len(row) <= rowDigestColumnsMax {
-		return digestRow(raftlog.AppendValues(scratch, row))
-	}
-	var parts []types.Value
-	for part := range slices.Chunk(row, rowDigestColumnsMax) {
-		parts = append(parts, types.IntValue(digestOf(part, scratch)))
-	}
-	return digestOf(parts, scratch)
-}
-
-// digestSQL computes digestOf from columns.
-func digestSQL(columns []string) string {
+// sql computes the same from columns.
+func (d *rowDigest) sql(columns []string) string {
 	if len(columns) <= rowDigestColumnsMax {
-		return rowDigest + "(" + strings.Join(columns, ", ") + ")"
+		return d.name + "(" + strings.Join(columns, ", ") + ")"
 	}
 	var parts []string
 	for part := range slices.Chunk(columns, rowDigestColumnsMax) {
-		parts = append(parts, digestSQL(part))
+		parts = append(parts, d.sql(part))
 	}
-	return digestSQL(parts)
+	return d.sql(parts)
 }
 
-func registerRowDigest(conn *sqlite.Conn) error {
+func (d *rowDigest) register(conn *sqlite.Conn) error {
 	var encoded []byte
-	return conn.CreateFunction(rowDigest, -1, sqlite.DirectOnly, func(ctx *sqlite.Context, args *sqlite.Args) {
+	return conn.CreateFunction(d.name, -1, sqlite.DirectOnly, func(ctx *sqlite.Context, args *sqlite.Args) {
 		encoded = encoded[:0]
 		for i := range args.Len() {
-			encoded = raftlog.AppendValue(encoded, args.Value(i))
+			encoded = d.encode(encoded, args.Value(i))
 		}
-		ctx.ResultInt64(digestRow(encoded))
+		ctx.ResultInt64(int64(d.sum(encoded)))
 		if cap(encoded) > entryKeptBytesMax {
 			encoded = nil
 		}
@@ -73,8 +102,11 @@ func appendRow(dst []byte, layout *sqlite.Layout, column func(int) types.Value) 
 	return dst
 }
 
-// SameRow returns the condition for columns to have the values of a row. Its one parameter is the RowDigest of these.
-func SameRow(columns []string) string { return digestSQL(columns) + " = ?" }
+// SameRow returns the condition for columns to have the values of a row, for a statement that runs only in a workspace. Its one
+// parameter is the RowDigest of these.
+func SameRow(columns []string) string { return rowHash.sql(columns) + " = ?" }
 
 // RowDigest is that parameter.
-func RowDigest(row []types.Value) types.Value { return types.IntValue(digestOf(row, nil)) }
+func RowDigest(row []types.Value) types.Value {
+	return types.IntValue(rowHash.of(row, make([]byte, 0, 256)))
+}

@@ -31,6 +31,7 @@ import (
 
 // rowLog keeps what a statement does to rows.
 type rowLog struct {
+	digest    *rowDigest
 	tables    []*TableChanges
 	rivals    []Rival
 	refused   RowID
@@ -159,7 +160,7 @@ func (l *rowLog) change(t *TableChanges, c *sqlite.Change, own bool) {
 	}
 	at, start := t.find(c.OldRowID), len(l.values)
 	if at < 0 {
-		at = t.add(ChangedRow{Before: c.OldRowID, After: c.OldRowID, Found: true, Own: own, digest: digestOf(l.old, l.values[start:])})
+		at = t.add(ChangedRow{Before: c.OldRowID, After: c.OldRowID, Found: true, Own: own, digest: l.digest.of(l.old, l.values[start:])})
 	}
 	row := &t.Rows[at]
 	if row.Stays = c.Op == sqlite.Update; !row.Stays {
@@ -320,7 +321,7 @@ func (w *rowWriter) where(own bool) string {
 	if w.RowID >= 0 {
 		columns = slices.Delete(columns, w.RowID, w.RowID+1)
 	}
-	return " WHERE rowid = " + place + " AND " + digestSQL(columns) + " = ?2"
+	return " WHERE rowid = " + place + " AND " + w.log.digest.sql(columns) + " = ?2"
 }
 
 // found are the parameters of where.

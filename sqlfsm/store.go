@@ -385,7 +385,7 @@ func (s *Store) open(config sqlite.Config) (*sqlite.Conn, error) {
 // equip registers the functions on conn, which it closes when it fails.
 func (s *Store) equip(conn *sqlite.Conn) (*connection, error) {
 	env := builtin.NewEnv()
-	if err := errors.Join(s.config.Register(conn, env), registerRowDigest(conn)); err != nil {
+	if err := errors.Join(s.config.Register(conn, env), rowHash.register(conn), rowSHA.register(conn)); err != nil {
 		return nil, errors.Join(fmt.Errorf("register functions: %w", err), conn.Close())
 	}
 	return &connection{conn: conn, env: env}, nil
