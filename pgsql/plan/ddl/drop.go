@@ -2,6 +2,7 @@ package ddl
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -182,8 +183,8 @@ func (d *dropper) run() {
 		d.detachReferences(oid)
 	}
 	d.dropRelations()
-	for _, t := range d.names.Catalog.Types() {
-		if d.types[t.OID] && t.Extension == 0 {
+	for _, oid := range slices.Sorted(maps.Keys(d.types)) {
+		if t := d.names.Catalog.Declared(oid); d.types[oid] && t != nil && t.OID == oid && t.Relation == 0 && t.Extension == 0 {
 			d.Edit.DropType(t.OID)
 		}
 	}
