@@ -50,12 +50,11 @@ type step struct {
 
 // sequence is the definition and the state of a sequence.
 type sequence struct {
-	oid                 uint32
-	increment, min, max int64
-	cycle               bool
-	value               int64
-	called              bool // value was given out
-	dirty               bool
+	oid uint32
+	Counter
+	value  int64
+	called bool // value was given out
+	dirty  bool
 }
 
 var _ builtin.Sequences = (*sequences)(nil)
@@ -132,7 +131,7 @@ func (q *sequences) NextValue(oid uint32) (int64, error) {
 	}
 	next := s.value
 	if s.called {
-		if next, err = q.after(s); err != nil {
+		if next, err = s.After(s.value, q.nameOf(oid)); err != nil {
 			return 0, err
 		}
 	}
@@ -155,27 +154,6 @@ func (q *sequences) foreseen(oid uint32) (value int64, ok bool, err error) {
 	}
 	return value, ok, err
 }
-
-// after returns the value that follows the last one given out.
-func (q *sequences) after(s *sequence) (int64, error) {
-	next := s.value + s.increment
-	if s.increment > 0 && (next > s.max || next < s.value) {
-		if !s.cycle {
-			return 0, pgerr.New(sequenceLimitExceeded, `nextval: reached maximum value of sequence "%s" (%d)`, q.name(s.oid), s.max)
-		}
-		return s.min, nil
-	}
-	if s.increment < 0 && (next < s.min || next > s.value) {
-		if !s.cycle {
-			return 0, pgerr.New(sequenceLimitExceeded, `nextval: reached minimum value of sequence "%s" (%d)`, q.name(s.oid), s.min)
-		}
-		return s.max, nil
-	}
-	return next, nil
-}
-
-// sequenceLimitExceeded is sequence_generator_limit_exceeded.
-const sequenceLimitExceeded = "2200H"
 
 // CurrentValue is currval within the transaction.
 func (q *sequences) CurrentValue(oid uint32) (int64, error) {
@@ -207,8 +185,8 @@ func (q *sequences) SetValue(oid uint32, value int64, called bool) error {
 	if err != nil {
 		return err
 	}
-	if value < s.min || value > s.max {
-		return pgerr.New(pgerr.NumericValueOutOfRange, `setval: value %d is out of bounds for sequence "%s" (%d..%d)`, value, q.name(oid), s.min, s.max)
+	if err := s.Check(value, q.nameOf(oid)); err != nil {
+		return err
 	}
 	if list := q.ahead[oid]; len(list) > 0 { // the transaction has set it before, through the log
 		q.ahead[oid] = list[1:]
@@ -317,12 +295,14 @@ func (q *sequences) get(oid uint32) (*sequence, error) {
 		return nil, pgerr.New(pgerr.UndefinedTable, "could not open relation with OID %d", oid)
 	}
 	s := &sequence{
-		oid: oid, increment: stmt.ColumnInt64(0), min: stmt.ColumnInt64(1), max: stmt.ColumnInt64(2),
-		cycle: stmt.ColumnInt64(3) != 0, value: stmt.ColumnInt64(4), called: stmt.ColumnInt64(5) != 0,
+		Counter: Counter{Increment: stmt.ColumnInt64(0), Min: stmt.ColumnInt64(1), Max: stmt.ColumnInt64(2), Cycle: stmt.ColumnInt64(3) != 0},
+		oid:     oid, value: stmt.ColumnInt64(4), called: stmt.ColumnInt64(5) != 0,
 	}
 	q.known[oid] = s
 	return s, nil
 }
+
+func (q *sequences) nameOf(oid uint32) func() string { return func() string { return q.name(oid) } }
 
 // name is the sequence's name for a message.
 func (q *sequences) name(oid uint32) string {
