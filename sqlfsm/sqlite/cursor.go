@@ -23,6 +23,7 @@ type treeCursor struct {
 	conn   *Conn
 	p      uintptr // the BtCursor; 0 once it is closed
 	tree   *storage.Tree
+	file   uintptr // the Btree of its database
 	root   uint32
 	table  *lib.TTable // only valid until the next statement of the connection
 	index  *lib.TIndex // likewise; nil for a table
@@ -47,7 +48,7 @@ func (k *treeCursor) open() error {
 	if k.fields > 0 {
 		keys = k.p // SQLite asks only that there is a description of the keys: it compares none for this cursor
 	}
-	return cursorError(openCursor(k.conn.tls, k.conn.tree(), k.root, 0, keys, k.p))
+	return cursorError(openCursor(k.conn.tls, k.file, k.root, 0, keys, k.p))
 }
 
 func (k *treeCursor) close() {

@@ -2,13 +2,14 @@
 // (modernc.org/sqlite/lib, SQLite in pure Go). No other package calls it.
 //
 // It assumes the exact versions of modernc.org/sqlite and modernc.org/libc in go.mod, because it goes past SQLite's
-// public interface in four ways:
+// public interface in five ways:
 //
 //   - It calls functions that SQLite does not export. linked.go declares all of them.
 //   - It reads SQLite's structs: value cells (value.go), the cells of b-tree pages (cursor.go, fields.go), the parsed
 //     schema (schema.go, foreignkeys.go), and the index of the WAL, on which a workspace rests (overlay.go).
 //   - It writes pages and free lists (pages.go, shrink.go, pack.go, unlink.go, graft.go).
 //   - It changes compiled programs (keywrites.go, schema.go).
+//   - It attaches a database whose file it serves itself, and lets that change places with the main one (local.go).
 //
 // The tests of this package are the conformance suite for a new version of either module. docs/hacking.md has the
 // steps of such an upgrade.

@@ -209,6 +209,10 @@ func (o *Overlay) Begin() error {
 func (o *Overlay) End() error {
 	c := o.conn
 	c.dropKeys()
+	defer c.detachLocal()
+	if c.local.draft.Discard(); c.HasLocal() && c.config.Schema != nil && len(c.schema.altered) == 0 {
+		at[lib.Tsqlite3](c.db).FmDbFlags &^= lib.DBFLAG_SchemaChange // The main schema is as it was parsed.
+	}
 	if len(c.schema.altered) > 0 && o.cookie != 0 && c.InTransaction() {
 		return c.schema.undo(o.cookie)
 	}
@@ -253,9 +257,10 @@ func (o *Overlay) showIndex() {
 // without auto_vacuum.
 const reserveSQL = "PRAGMA incremental_vacuum"
 
-// The bits Vdbe.expired, and their value after OP_Expire in a PRAGMA.
+// The bits Vdbe.expired, their value for a statement that has to be prepared again, and that after OP_Expire in a PRAGMA.
 const (
 	expiredMask    = 3
+	expiredNow     = 1
 	expiredAdvised = 2
 )
 
@@ -316,6 +321,7 @@ func (o *Overlay) reserve(stale bool) error {
 
 // free gives back what a closed connection has had.
 func (o *Overlay) free() {
+	o.conn.local.draft.Discard()
 	if libc.Xfree(o.conn.tls, o.memory); o.file != nil {
 		o.file.Close()
 	}

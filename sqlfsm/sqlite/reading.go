@@ -86,7 +86,7 @@ func (r *Reading) Open(tree *storage.Tree, use storage.Use) (storage.Cursor, err
 	if k.p = libc.Xcalloc(c.tls, 1, libc.Tsize_t(cursorSize(c.tls))); k.p == 0 {
 		return nil, errNoMemory
 	}
-	r.cursors = append(r.cursors, k)
+	k.file, r.cursors = c.treeOf(k.table), append(r.cursors, k)
 	return k, k.open()
 }
 

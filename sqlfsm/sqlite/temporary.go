@@ -74,7 +74,7 @@ func (c *Conn) ownVFS() {
 	openNamed := callable[func(*libc.TLS, uintptr, uintptr, uintptr, int32, uintptr) int32](own.vfs.FxOpen)
 	own.vfs.FxOpen = kept(c, func(tls *libc.TLS, _, name, file uintptr, flags int32, outFlags uintptr) int32 {
 		space, fault := t.space, int32(lib.SQLITE_ERROR)
-		if flags&lib.SQLITE_OPEN_SUBJOURNAL != 0 && c.overlay != nil { // a write that fails for it cannot be taken back alone
+		if flags&(lib.SQLITE_OPEN_SUBJOURNAL|lib.SQLITE_OPEN_TEMP_JOURNAL) != 0 && c.overlay != nil { // a write that fails for it cannot be taken back alone
 			space, fault = c.overlay.space, lib.SQLITE_INTERRUPT
 		}
 		if name != 0 || space == nil {
