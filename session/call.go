@@ -16,7 +16,7 @@ func (s *Session) call(ctx context.Context, p *portal, r *pgwire.Reply) (done bo
 	if err != nil {
 		return true, err
 	}
-	if was := p.Plan; was.Version != cat.Version {
+	if was := p.Plan; was.Version != cat.Version || was.Catalog.Local() != cat.Local() {
 		if p.Plan, err = s.planRaw(ctx, was.Raw, was.Text, was.Parameters(), cat); err != nil {
 			return true, err
 		}

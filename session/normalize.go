@@ -29,7 +29,7 @@ func (s *Session) normalized(ctx context.Context, sql string) (*plans.Plan, []ty
 	if !ok {
 		return nil, nil
 	}
-	cat, err := s.db.Catalogs.Newest(ctx)
+	cat, err := s.client.Catalog(ctx)
 	if err != nil {
 		return nil, nil
 	}

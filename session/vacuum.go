@@ -78,8 +78,9 @@ func (s *Session) vacuum(ctx context.Context, p *portal, t *ast.VacuumStmt, r *p
 			return err
 		}
 	}
+	replicated := slices.DeleteFunc(slices.Clone(visited), (*catalog.Relation).IsLocal)
 	if v.mode == locks.AccessExclusive && !v.idle {
-		if err := v.compact(ctx, visited); err != nil {
+		if err := v.compact(ctx, replicated); err != nil {
 			return txn.Failure(ctx, err)
 		}
 	}
@@ -88,18 +89,25 @@ func (s *Session) vacuum(ctx context.Context, p *portal, t *ast.VacuumStmt, r *p
 	}
 	if v.analyze {
 		defer s.tends("ANALYZE", visited)()
-		if err := s.db.Analyze(ctx, visited); err != nil {
+		if err := s.db.Analyze(ctx, replicated); err != nil {
 			return txn.Failure(ctx, err)
 		}
 		s.countMaintenance(ctx, visited, cumulative.Analyze)
 	} else if !v.idle {
-		if err := s.db.Measure(ctx, visited); err != nil {
+		if err := s.db.Measure(ctx, replicated); err != nil {
 			return txn.Failure(ctx, err)
 		}
 	}
 	for _, table := range visited {
 		if err := v.keepUpWith(ctx, p, table); err != nil {
 			return err
+		}
+	}
+	for _, table := range visited {
+		if v.analyze && table.IsLocal() && table.Stored() {
+			if err := s.client.AnalyzeLocal(ctx, &p.Portal, table); err != nil {
+				return txn.Failure(ctx, err)
+			}
 		}
 	}
 	r.CommandComplete(v.tag)
@@ -120,7 +128,7 @@ func (v *vacuuming) keepUpWith(ctx context.Context, p *portal, r *catalog.Relati
 	if v.mode == locks.AccessExclusive && r.Key == nil && !v.idle {
 		u.Renumbered = r.WithIndexes()
 	}
-	if v.analyze && v.client.Tx() != nil && v.db.Catalogs.Last().RelationByOID(r.OID) == nil {
+	if v.analyze && v.client.Tx() != nil && !r.IsLocal() && v.db.Catalogs.Last().RelationByOID(r.OID) == nil {
 		if u.Rows, err = v.count(ctx, r); err != nil {
 			return err
 		}

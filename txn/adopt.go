@@ -110,7 +110,7 @@ func (t *Transaction) followOnSnapshot(ctx context.Context) error {
 	}
 	newest, err := t.node.Catalogs.Newest(ctx)
 	for i := 0; err == nil && i < len(t.script.Steps); i++ {
-		if st := t.script.Steps[i]; st.Form == script.Statement {
+		if st := t.script.Steps[i]; st.Form == script.Statement && !st.Local() {
 			var runs bool
 			if s, _, runs = s.For(st.Plan, newest); !runs {
 				return nil
@@ -175,7 +175,7 @@ func (t *Transaction) openOwn(ctx context.Context) (err error) {
 // renewRows gives the tables that DDL is about to rewrite their newest rows. PostgreSQL rewrites those, and shows them
 // afterwards. A large table keeps the rows of the snapshot; the log has the newest in any case.
 func (t *Transaction) renewRows(ctx context.Context, p *Portal) error {
-	if len(p.Plan.Refiled) == 0 || !t.isolated() || !t.node.Store.Changed(p.Plan.Refiled, t.reader.Index) {
+	if len(p.Plan.Refiled) == 0 || p.Plan.IsLocal() || !t.isolated() || !t.node.Store.Changed(p.Plan.Refiled, t.reader.Index) {
 		return nil
 	}
 	st := t.step(p, script.Check)

@@ -46,7 +46,7 @@ var errNotAhead = errors.New("the statement cannot be tried ahead")
 
 // workAhead does for the statement of p what it would otherwise do to large tables in the log.
 func (t *Transaction) workAhead(ctx context.Context, p *Portal) (err error) {
-	if p.ahead, p.long = nil, false; p.Plan.Kind != plan.Schema ||
+	if p.ahead, p.long = nil, false; p.Plan.Kind != plan.Schema || p.Plan.IsLocal() ||
 		!slices.ContainsFunc(p.Plan.Ops, func(op emit.Op) bool { return op.Checks != "" || op.Builds != "" }) {
 		return nil
 	}

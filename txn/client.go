@@ -138,6 +138,7 @@ type Client struct {
 	origin         *raftlog.Origin // SetOrigin
 	advisory       advisorylock.Session
 	temporary      temporary
+	locals         locals
 	drawn          sessionValues
 	oids           catalog.OIDs // for the objects that it makes
 	functions      catalogFunctions

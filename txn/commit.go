@@ -26,6 +26,9 @@ func (c *Client) Commit(ctx context.Context) error {
 	var listening notify.Next
 	err := t.beforeCommit(ctx)
 	if err == nil {
+		err = t.sealLocal(ctx)
+	}
+	if err == nil {
 		listening, err = c.prepareListening(ctx, t.listens)
 	}
 	if err == nil {
@@ -45,7 +48,7 @@ func (c *Client) Commit(ctx context.Context) error {
 	if t.changesSchema() {
 		c.awaitSchema(ctx)
 	}
-	c.keepCreated(t.script.Created())
+	c.keepCreated(t.created)
 	c.listener.Commit(listening)
 	t.release(true)
 	c.Use(c.base, c.base) // SET LOCAL ends with it

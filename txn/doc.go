@@ -37,6 +37,8 @@
 //
 // SERIALIZABLE adds that what was read must be unchanged, too (serializable.go).
 //
+// What a transaction does to plain temporary tables stays with its session (local.go).
+//
 // # How a query runs
 //
 // The first row that fits counts (Client.queryWay):
@@ -45,6 +47,7 @@
 //	FOR UPDATE and its kin, also in a sub-query     readLocked     in the workspace; it locks rows as they are asked for
 //	SERIALIZABLE, in a transaction that may write   readValidated  in the workspace; COMMIT checks it
 //	of tables that the transaction has changed      readWorkspace  in the workspace
+//	of local temporary tables                       readWorkspace  in the workspace
 //	above READ COMMITTED                            readSnapshot   on the transaction's one state
 //	all others                                      readNewest     on a state as new as the consistency level asks
 //

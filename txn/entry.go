@@ -77,7 +77,7 @@ func (t *Transaction) proposeUnderLocks(ctx context.Context) (result raftlog.Res
 
 // entry makes the log entry of the transaction. One that only read has none but for its id.
 func (t *Transaction) entry(ctx context.Context, staged *staging.Stages) (_ *raftlog.Entry, err error) {
-	s := &t.script
+	s := t.script.ForLog()
 	if !s.Writes() {
 		return &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: s.Ending}, nil
 	}

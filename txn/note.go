@@ -24,7 +24,7 @@ func (t *Transaction) note(ctx context.Context) []byte {
 	n.Role, _ = t.script.Steps[0].Settings.Get("session_authorization")
 	for _, st := range t.script.Steps {
 		switch {
-		case st.Form == script.Check || st.Plan.Temporary:
+		case st.Form == script.Check || st.Plan.Temporary || st.Local():
 		case len(n.Deeds) >= deedsMax:
 			deed(&n, "…", "")
 		case st.Form == script.Rows:

@@ -43,7 +43,7 @@ func (t *Transaction) layOver(ctx context.Context, p *Portal) error {
 		return nil
 	}
 	query, err := t.planned(ctx, p, t.space.Conn)
-	if err != nil || query.Cost > moveCost+moveCostPerRow*float64(t.changed.Count()) {
+	if err != nil || query.Cost > moveCost+moveCostPerRow*float64(int64(t.changed.Count())+t.localRows) {
 		return err
 	}
 	newest, err := t.node.Store.Reader(ctx)
@@ -63,14 +63,14 @@ func (t *Transaction) layOver(ctx context.Context, p *Portal) error {
 func (t *Transaction) changedTables(p *Portal) (changed []*catalog.Relation, fits bool) {
 	st := p.Plan
 	if !t.changed.Complete() || st.Version != uint64(t.space.Schema) || !st.Executable || st.Kind == plan.Copy ||
-		p.Cursor || st.NamesCtid || st.Effects.Has(effect.Calls|effect.ReadsByCalls|effect.SequenceRows) {
+		p.Cursor || st.NamesCtid || st.ShowsLocal() || st.Effects.Has(effect.Calls|effect.ReadsByCalls|effect.SequenceRows) {
 		return nil, false
 	}
 	for _, oid := range st.ReadsRelations {
 		r := st.Catalog.RelationByOID(oid)
-		if !t.script.Wrote[oid] || !r.Stored() {
+		if !t.script.Wrote[oid] && !r.IsLocal() || !r.Stored() {
 			continue
-		} else if r.System || slices.ContainsFunc(r.Indexes, func(i *catalog.Index) bool { return i.Inverted }) {
+		} else if r.System || !r.IsLocal() && slices.ContainsFunc(r.Indexes, func(i *catalog.Index) bool { return i.Inverted }) {
 			return nil, false
 		}
 		changed = append(changed, r)

@@ -26,9 +26,13 @@ import (
 // Catalog returns the catalog that the next statement is planned against.
 func (c *Client) Catalog(ctx context.Context) (*catalog.Catalog, error) {
 	if c.tx != nil && c.tx.schema() != nil {
-		return c.tx.schema(), nil
+		return c.withLocal(c.tx.schema()), nil
 	}
-	return c.node.Catalogs.Newest(ctx)
+	cat, err := c.node.Catalogs.Newest(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return c.withLocal(cat), nil
 }
 
 // Shares tells whether the plans for the client's statements are for all sessions: its
@@ -67,7 +71,7 @@ func (c *Client) Plan(ctx context.Context, raw ast.RawStmt, text string, params 
 
 // planWith is Plan under some circumstances.
 func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, params []uint32, under plans.Circumstances) (*plans.Plan, error) {
-	cat, literals := under.Catalog, under.Literals
+	cat, literals := c.withLocal(under.Catalog), under.Literals
 	declared := make([]types.OID, len(params))
 	for i, oid := range params {
 		declared[i] = types.OID(oid)
@@ -81,12 +85,18 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 			named = append(named, r.OID)
 		}
 	}
-	st, err := plan.Plan(raw, text, options)
+	try := func() (*plan.Statement, error) {
+		if under.Replica != nil {
+			return plan.Replicate(under.Replica, options)
+		}
+		return plan.Plan(raw, text, options)
+	}
+	st, err := try()
 	for wanted := uint32(oid.Min); err != nil; wanted *= 2 {
 		switch {
 		case errors.Is(err, plan.ErrNeedsTemporary):
-			err = c.takeTemporary(ctx, cat)
-			options.SearchPath, options.NamedPath = c.SearchPath(), c.NamedPath()
+			c.nameTemporary(cat)
+			options.SearchPath, options.NamedPath, err = c.SearchPath(), c.NamedPath(), nil
 		case errors.Is(err, catalog.ErrNeedsOIDs):
 			c.node.OIDs.Give(c.oids)
 			c.oids, err = c.node.OIDs.Take(ctx, wanted, c.settings.CommitTimeout)
@@ -97,13 +107,13 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 			return nil, err
 		}
 		drawn = c.oids
-		st, err = plan.Plan(raw, text, options)
+		st, err = try()
 	}
 	p := plans.New(st, raw, text, cat)
 	p.OIDs = catalog.OIDs{Next: drawn.Next, End: c.oids.Next}
-	p.Private = c.tx != nil && c.tx.schema() == cat
+	p.Private = c.tx != nil && c.tx.schema() == cat.Replicated()
 	p.Meaning, p.Settings, p.Literals = c.Meaning(literals), c.settings, literals
-	p.ByExecutor, p.Families, p.Gone = under.ByExecutor, under.Families, under.Gone
+	p.ByExecutor, p.Families, p.Gone, p.Replica = under.ByExecutor, under.Families, under.Gone, under.Replica
 	return p, nil
 }
 
@@ -124,10 +134,10 @@ func (c *Client) optionsOf(ctx context.Context, cat *catalog.Catalog, literals *
 // Refresh plans p again when the catalog has another version than it was made
 // for. The result columns must stay what the client was told.
 func (c *Client) Refresh(ctx context.Context, p *Portal, cat *catalog.Catalog) error {
-	if p.Plan.Fits(cat) {
+	if cat = c.withLocal(cat); p.Plan.Fits(cat) {
 		return nil
 	}
-	if c.tx == nil || c.tx.schema() != cat {
+	if c.tx == nil || c.tx.schema() != cat.Replicated() {
 		if next := p.Plan.Carry(cat); next != nil {
 			return p.Renew(next)
 		}

@@ -13,6 +13,9 @@ import (
 
 // Read starts a query: p.Rows are its rows.
 func (c *Client) Read(ctx context.Context, p *Portal) error {
+	if err := c.followLocal(ctx, p); err != nil {
+		return err
+	}
 	if err := c.Admit(ctx, p); err != nil {
 		return err
 	}
@@ -21,8 +24,8 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 		return err
 	}
 	c.returnReserves(ctx, p.Plan)
-	if c.tx == nil && (p.Plan.Effects.Has(effect.AsksXact|effect.TakesUntilDone) || p.Plan.LocksRows()) {
-		c.Begin(Implicit) // so that the id has an outcome, and the locks an end
+	if c.tx == nil && (p.Plan.Effects.Has(effect.AsksXact|effect.TakesUntilDone) || p.Plan.LocksRows() || p.Plan.NeedsLocal()) {
+		c.Begin(Implicit) // so that the id has an outcome, and the locks and the workspace an end
 	}
 	if err := c.FlushBefore(ctx, p); err != nil {
 		return err
@@ -86,9 +89,14 @@ func (c *Client) ReadAgain(ctx context.Context, p *Portal) error {
 // readPinned starts a query on the state of the one that has called its function.
 func (c *Client) readPinned(ctx context.Context, p *Portal) error {
 	q := c.pinned
+	if t := c.tx; t != nil && t.stands() && t.spaceOf(q) == t.space {
+		if err := t.showLocal(ctx, p); err != nil {
+			return err
+		}
+	}
 	if t := c.tx; t != nil && t.validates(p.Plan) {
 		st := t.step(p, script.Check)
-		st.Reads = p.Plan.ReadsRelations
+		st.Reads = replicatedAmong(p.Plan, p.Plan.ReadsRelations)
 		t.push(st)
 	} else if t != nil && t.isolated() && q.InWorkspace() {
 		if err := t.showGone(ctx, p); err != nil {

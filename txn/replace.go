@@ -46,6 +46,8 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	if t.script.Ending != nil || t.space != nil && t.space.Dirties() < t.largeBytes()/2 {
 		return nil
 	}
+	t.countRows((*script.Step).Local)
+	t.script = *t.script.ForLog() // The local pages are sealed, and nothing below has to know of them.
 	a, err := t.worthSendingAhead(ctx)
 	if err != nil || a.tables() == nil {
 		return err

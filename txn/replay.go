@@ -50,6 +50,11 @@ func (t *Transaction) replayOrLose(ctx context.Context) error {
 // the schema of the workspace afterwards.
 func (t *Transaction) replay(ctx context.Context, since raftlog.Index) (err error) {
 	r, steps := replayer{tx: t, since: since}, t.script.Steps
+	if t.locals.pages.Count() > 0 {
+		if err := t.attachLocal(); err != nil {
+			return err
+		}
+	}
 	if len(steps) > 0 {
 		if r.schema, err = t.stateCatalog(); err != nil {
 			return err
@@ -94,7 +99,9 @@ func (t *Transaction) replay(ctx context.Context, since raftlog.Index) (err erro
 // fit returns the step for the schema that there is now.
 func (r *replayer) fit(ctx context.Context, st *script.Step) (*script.Step, error) {
 	switch {
-	case st.Catalog == r.schema, !r.replans && (r.tx.changesSchema() || r.tx.onSnapshot()):
+	case st.Form == script.Statement && st.Local(): // It needs nothing of the replicated schema.
+		return st, nil
+	case st.Catalog.Replicated() == r.schema, !r.replans && (r.tx.changesSchema() || r.tx.onSnapshot()):
 		return st, nil
 	case st.Form != script.Statement:
 		if st = st.Carried(r.schema); st == nil {
@@ -119,6 +126,8 @@ func (r *replayer) run(ctx context.Context, st *script.Step) error {
 	t := r.tx
 	if st.Inherits != nil {
 		return t.assume(st)
+	} else if st.Shows != nil {
+		return r.operations(ctx, st, allOf(st.Shows))
 	}
 	if st.OnSnapshot != nil && t.onSnapshot() {
 		return r.operations(ctx, st, allOf(st.OnSnapshot))
@@ -198,7 +207,7 @@ func (r *replayer) operations(ctx context.Context, st *script.Step, operations s
 		if op.Kind == raftlog.OpChangeRow {
 			t.node.Replayed.Add(uint64(max(op.Sets, 1)))
 		}
-		got, err := t.space.Run(&op)
+		got, err := t.runOperation(st, &op)
 		switch {
 		case err != nil:
 			return r.failure(st, t.workspaceFailed(ctx, err))

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"polyreme/locks"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
@@ -270,7 +271,10 @@ func (w *writing) keepOrder(items []locks.Item) {
 
 // done ends a write that is a step of the transaction. Those who find their keys in its rows wait from now on.
 func (w *writing) done(ctx context.Context) error {
-	if w.tx.changed.Note(w.changes); w.inParts {
+	if w.step.Local() {
+		w.tx.localRows += w.step.Weights()[catalog.TablePhysical(w.step.Tables[0])].Rows()
+		return nil
+	} else if w.tx.changed.Note(w.changes); w.inParts {
 		w.tx.changed.Lose()
 	}
 	_, err := w.tx.lockRows(ctx, locks.Request{Items: w.changed})
@@ -370,14 +374,18 @@ func (t *Transaction) push(st *script.Step) {
 // runStatement runs what the log runs again: DDL, TRUNCATE, and the writes to tables of the system.
 // Of a new table's query it has only the rows.
 func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
-	if t.oneSnapshot() && p.Plan.Scans != nil && t.node.Store.Changed(p.Plan.Scans, t.space.Index) { // it has not seen all rows
+	if p.Plan.Placement == catalog.NeedsLocal { // Its names have got another meaning since replicateFor.
+		return result, errSchemaConflict()
+	} else if t.oneSnapshot() && p.Plan.Scans != nil && !p.Plan.IsLocal() && t.node.Store.Changed(p.Plan.Scans, t.space.Index) { // it has not seen all rows
 		return result, script.Conflict(nil)
 	}
 	if err := t.renewRows(ctx, p); err != nil {
 		return result, err
 	}
 	st := t.statementStep(p)
-	t.changed.Lose()
+	if !st.Local() {
+		t.changed.Lose()
+	}
 	t.equipLog(st)
 	t.space.Conn.SpillTo(t.maintenanceSpace())
 	if result, err = t.run(ctx, st, st.Operations); t.isolated() && st.Ahead != nil && dependsOnData(err) { // for rows that are gone
@@ -400,6 +408,9 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	}
 	if err == nil {
 		t.push(rows)
+	}
+	if err == nil && rows.Local() {
+		t.localRows += result.Changed
 	}
 	return result, err
 }

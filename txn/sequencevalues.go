@@ -15,6 +15,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/sequence"
 	"polyreme/sqlfsm"
+	"polyreme/txn/local"
 	"polyreme/txn/plans"
 )
 
@@ -29,7 +30,7 @@ import (
 type sessionValues struct {
 	values map[uint32]int64
 	last   uint32 // the sequence of lastval, 0 none
-	shared uint32 // the last such one that this node's catalog had: if that lacks it now, it was dropped
+	shared uint32 // the last such one that was local or in this node's catalog: if that lacks it now, it was dropped
 
 	statement sequence.Statement
 	index     raftlog.Index // Client.index when the statement last drew
@@ -175,7 +176,7 @@ func (t *Transaction) freshenSequences(ctx context.Context, p *plans.Plan) error
 	}
 	defer newest.Release()
 	for _, oid := range slices.AppendSeq(slices.Clone(p.ReadsRelations), maps.Keys(t.drawn.values)) {
-		if t.sequences.has(oid) || p.Catalog.Sequence(oid) == nil {
+		if t.sequences.has(oid) || p.Catalog.Replicated().Sequence(oid) == nil {
 			continue
 		}
 		value, called, err := newest.Sequence(oid)
@@ -241,6 +242,15 @@ func (q workspaceSequences) own() builtin.Sequences {
 }
 
 func (q workspaceSequences) NextValue(oid uint32) (int64, error) {
+	if state := q.tx.drawingState(); state.Sequence(oid) != nil {
+		return q.tx.moveLocal(oid, true, func() (int64, error) {
+			value, err := state.NextValue(oid)
+			if err == nil {
+				q.tx.drawn.last, q.tx.drawn.shared = oid, oid
+			}
+			return value, err
+		})
+	}
 	value, err := q.own().NextValue(oid)
 	if t := q.tx; err == nil && t.sequences.has(oid) && !t.replaying {
 		t.drawn.values[oid], t.drawn.last = value, oid
@@ -253,6 +263,9 @@ func (q workspaceSequences) SetValue(oid uint32, value int64, called bool) error
 	t := q.tx
 	if t.current == nil {
 		return errDrawsHere()
+	} else if state := t.drawingState(); state.Sequence(oid) != nil {
+		_, err := t.moveLocal(oid, called, func() (int64, error) { return value, state.SetValue(oid, value, called) })
+		return err
 	}
 	d := &t.current.Drawn
 	if _, done := d.Next(oid); !done && !t.sequences.note(oid) {
@@ -281,8 +294,8 @@ func (q workspaceSequences) SetValue(oid uint32, value int64, called bool) error
 }
 
 func (q workspaceSequences) CurrentValue(oid uint32) (int64, error) {
-	if value, err := (querySequences{q.tx.Client}).CurrentValue(oid); err == nil {
-		return value, nil
+	if value, err := (querySequences{q.tx.Client}).CurrentValue(oid); err == nil || q.tx.drawingState().Sequence(oid) != nil {
+		return value, err
 	}
 	return q.own().CurrentValue(oid) // which knows the name of a new sequence for its error
 }
@@ -311,7 +324,7 @@ func (q querySequences) CurrentValue(oid uint32) (int64, error) {
 	}
 	name := strconv.FormatUint(uint64(oid), 10)
 	if cat := q.node.Catalogs.Last(); cat != nil {
-		if r := cat.RelationByOID(oid); r != nil {
+		if r := q.withLocal(cat).RelationByOID(oid); r != nil {
 			name = r.Name
 		}
 	}
@@ -319,7 +332,7 @@ func (q querySequences) CurrentValue(oid uint32) (int64, error) {
 }
 
 func (q querySequences) LastValue() (int64, error) {
-	if q.drawn.last == 0 || q.drawn.last == q.drawn.shared && q.node.Catalogs.Sequence(q.drawn.last) == nil {
+	if last := q.drawn.last; last == 0 || last == q.drawn.shared && !q.hasSequence(last) {
 		return 0, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "lastval is not yet defined in this session")
 	}
 	if cat := q.functions.cat; cat != nil {
@@ -328,4 +341,36 @@ func (q querySequences) LastValue() (int64, error) {
 		}
 	}
 	return q.drawn.values[q.drawn.last], nil
+}
+
+// hasSequence tells whether a sequence is local, or in this node's catalog, or has been replicated by the transaction.
+func (c *Client) hasSequence(oid uint32) bool {
+	return c.localState().Sequence(oid) != nil || c.node.Catalogs.Sequence(oid) != nil || c.tx != nil && c.tx.sequences.has(oid)
+}
+
+// drawingState has the local sequences of the step that runs. DDL may draw from one that it makes.
+func (t *Transaction) drawingState() *local.State {
+	if st := t.current; st != nil && st.Sets != nil {
+		return st.Sets.State
+	}
+	return t.localState()
+}
+
+// moveLocal calls move for nextval or setval of a local sequence, unless the step has run before. called tells that currval is to give the value.
+func (t *Transaction) moveLocal(oid uint32, called bool, move func() (int64, error)) (int64, error) {
+	if t.current == nil {
+		return 0, errDrawsHere()
+	}
+	d := &t.current.Drawn
+	if value, done := d.Next(oid); done {
+		return value, nil
+	}
+	value, err := move()
+	if err != nil {
+		return 0, err
+	}
+	if d.Add(oid, value); called {
+		t.drawn.values[oid] = value
+	}
+	return value, nil
 }

@@ -117,7 +117,7 @@ func (w *witness) see(values []types.Value) {
 // second run finds the same rows. There is none for a query that skips rows, and none for one that finds its row by a key and locks it.
 func (t *Transaction) beginRead(p *Portal, query *planner.Query, w Writing, seen *witness) (end func()) {
 	st := t.step(p, script.Check)
-	if st.Reads = query.AllTables(); p.Plan.SkipsRows() || len(st.Reads) == 0 {
+	if st.Reads = replicatedAmong(p.Plan, query.AllTables()); p.Plan.SkipsRows() || len(st.Reads) == 0 {
 		return func() {}
 	}
 	if !runsOnce(p.Plan) && !p.Plan.Effects.Has(effect.Notifies) && (w.Repeats || w.Writer == nil && p.Plan.Kind != plan.Write) {
@@ -138,11 +138,19 @@ func (t *Transaction) beginRead(p *Portal, query *planner.Query, w Writing, seen
 	}
 }
 
+// replicatedAmong returns those of some tables of a statement that are not local. Nobody else changes the others.
+func replicatedAmong(p *plans.Plan, tables []uint32) []uint32 {
+	if !p.NamesLocal {
+		return tables
+	}
+	return slices.DeleteFunc(slices.Clone(tables), func(oid uint32) bool { return p.Catalog.RelationByOID(oid).IsLocal() })
+}
+
 // witnessRows makes the step for a query that computes its rows on demand. The step comes before all that the transaction does
 // between two rows, and its digest is complete when the query is closed.
 func (t *Transaction) witnessRows(p *Portal, rows *resultset.Query) {
 	st, query := t.step(p, script.Check), rows.Execution().Plan()
-	if st.Reads = query.AllTables(); p.Plan.SkipsRows() || len(st.Reads) == 0 {
+	if st.Reads = replicatedAmong(p.Plan, query.AllTables()); p.Plan.SkipsRows() || len(st.Reads) == 0 {
 		return
 	} else if runsOnce(p.Plan) || p.Plan.Kind == plan.Write { // Its tables must be unchanged.
 		t.push(st)
@@ -233,7 +241,7 @@ func (t *Transaction) keepReads(ctx context.Context, undone []*script.Step) erro
 // readAgain gives the queries of a step the digests that they have without the writes that were undone, so
 // that others' changes are still noticed. It tells whether that could be done.
 func (t *Transaction) readAgain(ctx context.Context, st *script.Step) bool {
-	if !t.stands() || st.Catalog != t.schema() && st.Plan.Private {
+	if !t.stands() || st.Catalog.Replicated() != t.schema() && st.Plan.Private {
 		return false
 	} else if st.Rerun != nil && st.Rerun.Done {
 		digest, err := t.rerun(ctx, st)

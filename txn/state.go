@@ -56,6 +56,9 @@ func (t *Transaction) takeState(ctx context.Context, p *Portal, stale bool) (err
 	if err := t.showGone(ctx, p); err != nil {
 		return err
 	}
+	if err := t.showLocal(ctx, p); err != nil {
+		return err
+	}
 	return t.freshenSequences(ctx, p.Plan)
 }
 

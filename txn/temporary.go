@@ -7,18 +7,19 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/advisorylock"
 	"polyreme/service/sweep"
 	"polyreme/txn/plans"
 )
 
-// temporary is what a session knows of its temporary relations. They are relations
-// like all others, replicated, in a schema pg_temp_<number> that belongs to the
-// session for as long as it has the lock of that number. So they end as advisory
-// locks do: with the session, or when the cluster gives its node up.
+// temporary is what a session knows of its temporary objects, which are in a schema pg_temp_<number>. Plain tables and sequences are
+// local (local.go). The others are replicated like all other objects, and belong to the session for as long as it has the lock of that number.
+// So they end as advisory locks do: with the session, or when the cluster gives its node up.
 type temporary struct {
-	number  int64    // 0 before the first temporary relation
+	number  int64    // 0 before the first temporary object
+	locked  bool     // the session has the lock
 	emptied []uint32 // tables with ON COMMIT DELETE ROWS
 }
 
@@ -38,64 +39,38 @@ func temporaryLock(number int64) raftlog.AdvisoryLock {
 	return raftlog.AdvisoryLock{Key: number, Temporary: true}
 }
 
-// takeTemporary makes the session the owner of a schema of temporary relations, one
-// that is empty in cat and in the newest state.
-func (c *Client) takeTemporary(ctx context.Context, cat *catalog.Catalog) error {
-	taken := map[int64]bool{}
-	for _, row := range c.node.Store.AdvisoryLocks() {
-		if row.Lock.Temporary {
-			taken[row.Lock.Key] = true
-		}
+// nameTemporary chooses the number of the session's schema. Process ids are random, so no other session is likely to choose the same.
+func (c *Client) nameTemporary(cat *catalog.Catalog) {
+	c.temporary.number = int64(max(c.pid, 1))
+	for cat.Schema(c.temporary.schema()) != nil {
+		c.temporary.number++
 	}
-	for n := int64(1); c.temporary.number == 0; n++ {
-		if taken[n] || isFilled(cat, n) {
-			continue
-		}
-		got, err := c.advisory.Acquire(ctx, &advisorylock.Call{Try: true, Lock: temporaryLock(n)})
-		if err != nil {
-			return err
-		}
-		if got {
-			if err := c.enterTemporary(ctx, n); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }
 
-// enterTemporary takes over the schema whose lock the session has, unless it is still
-// full of what an earlier owner left.
-func (c *Client) enterTemporary(ctx context.Context, n int64) error {
-	l := temporaryLock(n)
+// ownTemporary takes the lock of the session's schema, before the first object in it is replicated.
+func (c *Client) ownTemporary(ctx context.Context) error {
+	if c.temporary.locked {
+		return nil
+	}
+	l := temporaryLock(c.temporary.number)
+	got, err := c.advisory.Acquire(ctx, &advisorylock.Call{Try: true, Lock: l})
+	if err != nil {
+		return err
+	} else if !got {
+		return pgerr.New(pgerr.ObjectInUse, "another session uses schema %q", c.temporary.schema()).WithHint("Connect again.")
+	}
 	c.advisory.Keep(l)
-	err := c.node.Log.WaitApplied(ctx, c.index)
-	if err == nil {
-		var newest *catalog.Catalog
-		if newest, err = c.node.Catalogs.Newest(ctx); err == nil && !isFilled(newest, n) {
-			c.temporary.number = n
-			return nil
-		}
-	}
-	if failure := c.advisory.Drop(l); failure != nil {
-		return failure
-	}
-	return err
-}
-
-// isFilled tells whether the schema of the number has relations.
-func isFilled(cat *catalog.Catalog, n int64) bool {
-	name := catalog.TemporarySchema(n)
-	return slices.ContainsFunc(cat.TemporarySchemas(), func(s *catalog.Schema) bool { return s.Name == name })
+	c.temporary.locked = true
+	return nil
 }
 
 // DropTemporary drops the temporary relations of the session, as a transaction of
 // its own.
 func (c *Client) DropTemporary(ctx context.Context) error {
-	if c.temporary.number == 0 {
+	c.locals.drop()
+	if c.temporary.emptied = nil; !c.temporary.locked {
 		return nil
 	}
-	c.temporary.emptied = nil
 	if err := c.node.Log.WaitApplied(ctx, c.index); err != nil {
 		return err
 	}
@@ -124,35 +99,42 @@ func (c *Client) leaveTemporary() {
 	}
 }
 
-// onCommit makes the operations that end the transaction: what ON COMMIT asks for.
-func (t *Transaction) onCommit(ctx context.Context, statement int) ([]raftlog.Operation, error) {
-	created := t.script.Created()
-	if len(created) == 0 && len(t.temporary.emptied) == 0 {
-		return nil, nil
+// planOnCommit plans what ON COMMIT asks for, for the local tables or for the replicated ones. It returns nil where there is nothing to do.
+func (t *Transaction) planOnCommit(ctx context.Context, ofLocal bool) (*plan.Statement, *catalog.Catalog, error) {
+	if len(t.created) == 0 && len(t.temporary.emptied) == 0 {
+		return nil, nil, nil
 	}
 	cat, err := t.Catalog(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	empty, dirty := slices.Clone(t.temporary.emptied), map[uint32]bool{}
+	others := func(oid uint32) bool { return cat.RelationByOID(oid).IsLocal() != ofLocal }
+	empty, dirty := slices.DeleteFunc(slices.Clone(t.temporary.emptied), others), map[uint32]bool{}
 	for _, oid := range empty {
 		if t.script.Wrote[oid] {
 			dirty[oid] = true
 		}
 	}
 	var drop []uint32
-	for _, c := range created {
-		if c.Drop {
+	for _, c := range t.created {
+		switch {
+		case others(c.Relation):
+		case c.Drop:
 			drop = append(drop, c.Relation)
-		} else {
-			empty = append(empty, c.Relation)
-			dirty[c.Relation] = true
+		default:
+			empty, dirty[c.Relation] = append(empty, c.Relation), true
 		}
 	}
 	if len(drop)+len(dirty) == 0 && !t.changesSchema() {
-		return nil, nil
+		return nil, nil, nil
 	}
 	st, err := plan.EndTransaction(cat, t.temporary.schema(), drop, empty, func(oid uint32) bool { return dirty[oid] })
+	return st, cat, err
+}
+
+// onCommit makes the operations that end the entry: what ON COMMIT asks for.
+func (t *Transaction) onCommit(ctx context.Context, statement int) ([]raftlog.Operation, error) {
+	st, _, err := t.planOnCommit(ctx, false)
 	if st == nil || err != nil {
 		return nil, err
 	}
@@ -169,7 +151,7 @@ func (t *Transaction) onCommit(ctx context.Context, statement int) ([]raftlog.Op
 func (c *Client) keepCreated(created []plan.OnCommit) {
 	t := &c.temporary
 	if cat := c.node.Catalogs.Last(); cat != nil && len(created) > 0 {
-		t.emptied = slices.DeleteFunc(t.emptied, func(oid uint32) bool { return cat.RelationByOID(oid) == nil })
+		t.emptied = slices.DeleteFunc(t.emptied, func(oid uint32) bool { return c.withLocal(cat).RelationByOID(oid) == nil })
 	}
 	for _, c := range created {
 		if !c.Drop {

@@ -7,6 +7,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -47,6 +48,7 @@ type Transaction struct {
 
 	script      script.Script
 	changed     overlay.Changes // the rows of the script
+	localRows   int64           // how many rows of local tables the script has changed, or had before a ROLLBACK TO
 	savepoints  []savepoint
 	held        []heldWrite  // the last steps of the script, which have not run yet
 	current     *script.Step // that runs now, or nil
@@ -73,6 +75,9 @@ type Transaction struct {
 	reads heldReads
 	hot   hotRows
 
+	created []plan.OnCommit // script.Created, from the begin of COMMIT on
+	sealed  sealed          // likewise
+
 	exports []*export // the snapshots that others may import
 
 	keepsLocks bool // its locks outlive it, for the next attempt at the same
@@ -88,7 +93,7 @@ func (c *Client) Begin(phase Phase) *Transaction {
 	t := &Transaction{Client: c, phase: phase, moment: c.moment(), initial: c.base, Modes: c.defaultModes()}
 	t.end = c.transactionEnd()
 	t.hadTemporary = c.temporary.number != 0
-	c.tx = t
+	t.script.Committed, c.tx = c.locals.state, t
 	return t
 }
 
@@ -103,7 +108,8 @@ func (t *Transaction) release(committed bool) {
 	t.releaseXact()
 	t.host.Ended(committed)
 	t.closeAll()
-	t.countRows()
+	t.keepLocal(committed)
+	t.countRows(func(*script.Step) bool { return true })
 	t.script.Close()
 	for _, file := range t.files {
 		file.Close()
@@ -202,6 +208,9 @@ func (t *Transaction) step(p *Portal, form script.Form) *script.Step {
 
 // statementStep makes the step of a statement that the log runs.
 func (t *Transaction) statementStep(p *Portal) *script.Step {
+	if p.Plan.IsLocal() {
+		return t.localStep(p)
+	}
 	t.sequences.own(p.Plan.Sequences())
 	st := &script.Step{Form: script.Statement, Number: t.script.Number(), Plan: p.Plan, Params: p.Params, Settings: t.settings, Catalog: p.Plan.Catalog}
 	if st.Ahead, st.Operations = p.ahead, p.ahead.Rest(p.Plan.Statement, p.operations(st.Number)); p.Plan.Target != 0 {
@@ -217,17 +226,22 @@ func (t *Transaction) statementStep(p *Portal) *script.Step {
 			st.Tables = append(st.Tables, it.Key.Relation)
 		}
 	}
-	if p.Plan.Scans != nil && p.lists != nil { // the step needs them wherever it runs again
+	t.keepLists(p)
+	t.script.MayWrite(p.Plan.MayWrite)
+	return st
+}
+
+// keepLists takes over the files with the rows that DDL stores. Its step needs them wherever it runs again.
+func (t *Transaction) keepLists(p *Portal) {
+	if p.Plan.Scans != nil && p.lists != nil {
 		for _, list := range p.lists {
 			t.files = append(t.files, list)
 		}
 		p.lists, p.called, p.Params = nil, false, p.Params[:len(p.Plan.Params)]
 	}
-	t.script.MayWrite(p.Plan.MayWrite)
-	return st
 }
 
-// schema is that after the transaction's own DDL, nil without any.
+// schema is that after the transaction's own DDL, nil without any. It lacks the local relations.
 func (t *Transaction) schema() *catalog.Catalog { return t.script.Schema().Catalog }
 
 // changesSchema tells whether the transaction has DDL of its own.

@@ -114,7 +114,7 @@ func (t *Transaction) expectReads(ctx context.Context) error {
 		st := t.step(&Portal{Plan: read.Plan}, script.Check)
 		st.Catalog, st.Settings = cat, read.Settings
 		for _, oid := range read.Reads {
-			if table := cat.RelationByOID(oid); table != nil && table.Stored() && table.Physical != "" && oid >= catalog.FirstUserOID && !t.script.Made[oid] {
+			if table := cat.RelationByOID(oid); table != nil && table.Stored() && table.Physical != "" && oid >= catalog.FirstUserOID && !t.script.Made[oid] && !table.IsLocal() {
 				sql, params := t.searchOf(ctx, read, table)
 				st.Operations, st.Tables = append(st.Operations, read.Plan.Validated(st.Number, sql, params)), append(st.Tables, oid)
 			}

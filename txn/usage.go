@@ -32,10 +32,10 @@ func (c *Client) Changes(table uint32) script.Weight {
 	return c.tx.script.Weights()[catalog.TablePhysical(table)]
 }
 
-// countRows counts the row changes of a transaction that ends.
-func (t *Transaction) countRows() {
+// countRows counts the row changes in some steps of a transaction that ends.
+func (t *Transaction) countRows(counts func(*script.Step) bool) {
 	for _, st := range t.script.Steps {
-		if st.Form != script.Rows {
+		if st.Form != script.Rows || !counts(st) {
 			continue
 		}
 		st.Weigh(func(name string, w script.Weight) {
@@ -119,7 +119,9 @@ func (c *Client) measure(r *catalog.Relation, trees []cumulative.Tree) (sum cumu
 		return sum, nil
 	}
 	var of func(cumulative.Tree) (cumulative.Size, error)
-	if t := c.tx; t != nil && t.stands() && (t.changesSchema() || c.Changes(r.OID).Rows() > 0) {
+	if r.IsLocal() {
+		of = c.measureLocal
+	} else if t := c.tx; t != nil && t.stands() && (t.changesSchema() || c.Changes(r.OID).Rows() > 0) {
 		of = func(tree cumulative.Tree) (cumulative.Size, error) { return cumulative.Measure(t.space.Conn, tree) }
 	} else {
 		ctx := c.Running()

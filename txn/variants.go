@@ -15,7 +15,7 @@ import (
 // FactsOf returns what is known of the tables and parameters of a statement.
 func (c *Client) FactsOf(ctx context.Context, p *Portal) (*distribution.Facts, error) {
 	tables, err := c.node.Statistics.Tables(ctx, p.Plan.Catalog, p.Plan.ReadsRelations, p.Plan.Statistics())
-	facts := &distribution.Facts{Tables: tables, Cursor: p.Cursor, Env: c.ValueEnv(p.Plan.Catalog)}
+	facts := &distribution.Facts{Tables: c.withLocalStatistics(p.Plan, tables), Cursor: p.Cursor, Env: c.ValueEnv(p.Plan.Catalog)}
 	if !c.settings.GenericPlans && p.Plan.Kind != plan.Copy {
 		facts.Params = p.Params
 	}

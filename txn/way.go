@@ -48,13 +48,15 @@ func (c *Client) queryWay(p *plans.Plan) way {
 	switch {
 	case c.readsPinned(p):
 		return readPinned
+	case t == nil && p.NeedsLocal():
+		return readWorkspace
 	case t == nil:
 		return readNewest
 	case p.LocksRows():
 		return readLocked
 	case t.validates(p):
 		return readValidated
-	case t.inWorkspace() && !t.readsFresh(p):
+	case p.NeedsLocal(), t.inWorkspace() && !t.readsFresh(p):
 		return readWorkspace
 	case t.oneSnapshot():
 		return readSnapshot
@@ -67,6 +69,8 @@ func (c *Client) queryWay(p *plans.Plan) way {
 func (c *Client) readsPinned(p *plans.Plan) bool {
 	q := c.pinned
 	if q == nil || p.LocksRows() || len(p.ReadsRelations) == 0 && !p.Effects.Has(effect.ReadsByCalls) || p.Effects.Has(effect.SequenceRows) || p.NewerThan(q.Schema) {
+		return false
+	} else if (p.NamesLocal || p.ShowsLocal()) && !c.servesLocal(p) {
 		return false
 	}
 	return c.tx == nil || !c.tx.oneSnapshot() || q.InWorkspace() || c.tx.inWorkspace()
@@ -84,15 +88,17 @@ func (c *Client) writeWay(p *plans.Plan, waits bool) way {
 	return writeWorkspace
 }
 
-// mayGoStraight tells whether the client is outside of a block, and has neither read nor written in its transaction.
+// mayGoStraight tells whether the client is outside of a block, and has neither read nor written in its transaction. It must have no
+// local relations, which a function could name by a text.
 func (c *Client) mayGoStraight() bool {
 	t := c.tx
-	return t == nil || !t.Explicit() && !t.inWorkspace() && t.reader == nil
+	return (t == nil || !t.Explicit() && !t.inWorkspace() && t.reader == nil) && !c.localState().Relations().HasRelations()
 }
 
 // goesStraight tells whether the log may run a write that has run nowhere before.
 func goesStraight(p *plans.Plan) bool {
-	return p.Simple && !p.KeysOff && !p.Effects.Has(effect.SequenceRows) || p.Modify == nil && p.Fill == nil && p.Scans == nil && (p.Kind == plan.Schema || p.Clears)
+	return p.Simple && !p.KeysOff && !p.Effects.Has(effect.SequenceRows) ||
+		p.Modify == nil && p.Fill == nil && p.Scans == nil && !p.IsLocal() && (p.Kind == plan.Schema || p.Clears)
 }
 
 // validates tells whether the rows that a query returns must still be the same when the transaction

@@ -25,6 +25,7 @@ type space struct {
 	under     environment        // that its functions answer by; the session's has only settings
 	catalog   *catalog.Catalog   // of its state without the transaction's DDL; nil before it is needed
 	adopted   int                // seen.adopted when it was opened
+	locals    script.Locals      // that it has, once it is left
 	open      []*resultset.Query // that read it
 	// left tells that the transaction has gone on to another one, and it ends with its last query. lost
 	// tells that SQLite has undone all that was in it.
@@ -75,7 +76,7 @@ func (t *Transaction) closeSpace() {
 	if t.space = nil; s == nil {
 		return
 	}
-	if s.left = true; len(s.open) == 0 {
+	if s.left, s.locals = true, t.script.Locals(); len(s.open) == 0 {
 		s.close()
 	} else {
 		t.left = append(slices.DeleteFunc(t.left, func(other *space) bool { return len(other.open) == 0 }), s)
@@ -122,7 +123,7 @@ func (t *Transaction) runEach(ctx context.Context, st *script.Step, operations s
 	t.watcher.Begin(ctx, t.space.Conn)
 	defer t.watcher.End()
 	err = t.eachOf(st, operations, func(op *raftlog.Operation) error {
-		got, err := t.space.Run(op)
+		got, err := t.runOperation(st, op)
 		if err != nil {
 			return t.workspaceFailed(ctx, err)
 		}

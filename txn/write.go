@@ -30,6 +30,12 @@ func (c *Client) Write(ctx context.Context, p *Portal, last bool, hold func() An
 			return result, false, err
 		}
 	}
+	if err := c.followLocal(ctx, p); err != nil {
+		return result, false, err
+	}
+	if err := c.replicateFor(ctx, p); err != nil {
+		return result, false, err
+	}
 	if err := c.Outlast(ctx, p.Plan.Outlasts()); err != nil {
 		return result, false, err
 	}

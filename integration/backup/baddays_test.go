@@ -171,7 +171,7 @@ func TestRestoredCluster(t *testing.T) {
 	n.MustQuery("CREATE ROLE ann; CREATE TABLE t(id serial PRIMARY KEY); ALTER TABLE t OWNER TO ann; INSERT INTO t DEFAULT VALUES")
 	n.MustQuery("ALTER SYSTEM SET work_mem = '9MB'")
 	client := n.Connect()
-	must(client.Exec(t.Context(), "CREATE TEMP TABLE scratch(n int); SELECT pg_advisory_lock(1); COMMIT; BEGIN; INSERT INTO t DEFAULT VALUES").ReadAll())
+	must(client.Exec(t.Context(), "CREATE TEMP VIEW scratch AS SELECT 1; SELECT pg_advisory_lock(1); COMMIT; BEGIN; INSERT INTO t DEFAULT VALUES").ReadAll())
 	p.run("backup", "create", "--http-addr", n.HTTP, "--to", location)
 
 	back, second := p.restored(location), harness.NewNode(t, "second")
@@ -180,7 +180,7 @@ func TestRestoredCluster(t *testing.T) {
 	second.WaitReady()
 	expect(t, second, "postgres", `INSERT INTO t DEFAULT VALUES;
 		SELECT (count(*), pg_try_advisory_lock(1), current_setting('work_mem'), (SELECT count(*) FROM polyreme_nodes)) FROM t`, "(2,t,9MB,2)")
-	eventually(t, "the end of the temporary table", func() bool {
+	eventually(t, "the end of the temporary view", func() bool {
 		return in(t, second, "postgres", "SELECT count(*) FROM pg_class WHERE relname = 'scratch'") == "0"
 	})
 

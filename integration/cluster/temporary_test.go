@@ -15,13 +15,26 @@ import (
 
 const countTemporary = "SELECT count(*) FROM pg_class WHERE relpersistence = 't'"
 
+// startWithDomain starts three nodes that have the domain num. A temporary table with a column of that type is replicated.
+func startWithDomain(t *testing.T) *harness.Cluster {
+	c := harness.Start(t, 3)
+	c.Nodes[0].MustQuery("CREATE DOMAIN num AS int")
+	return c
+}
+
 // swept waits until no temporary relation is left, and says how long it took.
 func (l *locker) swept() time.Duration {
 	l.t.Helper()
+	return l.until("0", countTemporary)
+}
+
+// until waits until a query gives an answer, and says how long it took.
+func (l *locker) until(want, sql string) time.Duration {
+	l.t.Helper()
 	began := time.Now()
-	for l.must(countTemporary) != "0" {
+	for got := l.must(sql); got != want; got = l.must(sql) {
 		if time.Since(began) > lockLimit {
-			l.t.Fatalf("temporary relations are left: %s", l.must("SELECT string_agg(relname, ',') FROM pg_class WHERE relpersistence = 't'"))
+			l.t.Fatalf("%s: %s, want %s", sql, got, want)
 		}
 		time.Sleep(5 * time.Millisecond)
 	}
@@ -31,13 +44,13 @@ func (l *locker) swept() time.Duration {
 // TestTemporaryTablesAreOfOneSession: sessions on several nodes have tables of the
 // same name, and neither see nor touch each other's.
 func TestTemporaryTablesAreOfOneSession(t *testing.T) {
-	c := harness.Start(t, 3)
+	c := startWithDomain(t)
 	a, b, d := newLocker(t, c.Nodes[0]), newLocker(t, c.Nodes[1]), newLocker(t, c.Nodes[2])
-	a.must("CREATE TABLE shared(n int); INSERT INTO shared VALUES (1)")
+	a.must("CREATE TABLE shared(n num); INSERT INTO shared VALUES (1)")
 	for i, l := range []*locker{a, b, d} {
-		l.must(fmt.Sprintf("CREATE TEMP TABLE mine(id serial, n int); INSERT INTO mine(n) VALUES (%d)", i))
+		l.must(fmt.Sprintf("CREATE TEMP TABLE mine(id serial, n num); INSERT INTO mine(n) VALUES (%d)", i))
 	}
-	a.must("CREATE TEMP TABLE shared(n int)")
+	a.must("CREATE TEMP TABLE shared(n num)")
 	for i, l := range []*locker{a, b, d} {
 		l.want(fmt.Sprint(i), "SELECT n FROM mine")
 	}
@@ -64,7 +77,7 @@ func TestTemporaryTablesAreOfOneSession(t *testing.T) {
 
 	// Sessions of one node share plans, not tables.
 	neighbour := newLocker(t, c.Nodes[0])
-	neighbour.must("CREATE TEMP TABLE mine(n int); INSERT INTO mine(n) VALUES (7)")
+	neighbour.must("CREATE TEMP TABLE mine(n num); INSERT INTO mine(n) VALUES (7)")
 	for range 3 {
 		a.want("0", "SELECT n FROM mine")
 		neighbour.want("7", "SELECT n FROM mine")
@@ -78,58 +91,58 @@ func TestTemporaryTablesAreOfOneSession(t *testing.T) {
 	// What releases the client's locks leaves it its schema, be it empty.
 	const schema = "SELECT relnamespace::regnamespace FROM pg_class WHERE oid = 'mine'::regclass"
 	a.must("DISCARD ALL")
-	a.must("CREATE TEMP TABLE mine(n int)")
+	a.must("CREATE TEMP TABLE mine(n num)")
 	own := a.must(schema)
 	a.must("DISCARD TEMP; SELECT pg_advisory_lock(1)")
 	a.must("SELECT pg_advisory_unlock_all()")
 	neighbour.Close(context.Background())
 	neighbour = newLocker(t, c.Nodes[0])
-	neighbour.must("CREATE TEMP TABLE mine(n int)")
+	neighbour.must("CREATE TEMP TABLE mine(n num)")
 	if got := neighbour.must(schema); got == own {
 		t.Errorf("two sessions own %s", got)
 	}
 	neighbour.Close(context.Background())
-	a.must("CREATE TEMP TABLE mine(n int)")
+	a.must("CREATE TEMP TABLE mine(n num)")
 	a.want(own, schema)
 
-	// Each ends in its way, and its schema serves the next.
+	// Each ends in its way, and its schema goes with it.
 	a.must("DISCARD ALL")
 	a.refused("42P01", "SELECT n FROM mine")
-	a.must("CREATE TEMP TABLE mine(n int)")
+	a.must("CREATE TEMP TABLE mine(n num)")
 	b.Close(context.Background())
 	a.Close(context.Background())
 	d.want("2", "SELECT n FROM mine")
 	d.must("DISCARD TEMP")
 	t.Logf("gone %v after the sessions", d.swept())
 	e := newLocker(t, c.Nodes[0])
-	e.must("CREATE TEMP TABLE mine(n int)")
+	e.must("CREATE TEMP TABLE mine(n num)")
 	e.want("0", "SELECT count(*) FROM mine")
-	e.want("t", "SELECT count(*) <= 5 FROM pg_namespace WHERE nspname LIKE 'pg\\_temp%'")
+	e.until("2", "SELECT count(*) FROM pg_namespace WHERE nspname LIKE 'pg\\_temp%'")
 }
 
 // TestTemporaryTablesOutliveTheLeader: those of a session on another node.
 func TestTemporaryTablesOutliveTheLeader(t *testing.T) {
-	c := harness.Start(t, 3)
+	c := startWithDomain(t)
 	leader := c.Leader()
 	at := c.Nodes[0]
 	if at == leader {
 		at = c.Nodes[1]
 	}
 	l := newLocker(t, at)
-	l.must("CREATE TEMP TABLE mine(n int) ON COMMIT DELETE ROWS")
-	l.must("BEGIN; INSERT INTO mine VALUES (1)")
+	l.must("CREATE TEMP TABLE mine(n num) ON COMMIT DELETE ROWS; CREATE TEMP TABLE plain(n int)")
+	l.must("BEGIN; INSERT INTO mine VALUES (1); INSERT INTO plain VALUES (3)")
 	leader.Kill()
 	l.want("1", "SELECT count(*) FROM mine")
 	l.must("COMMIT")
 	l.want("0", "SELECT count(*) FROM mine")
-	l.must("CREATE TEMP TABLE another(n int); INSERT INTO another VALUES (2)")
-	l.want("2", "SELECT n FROM another")
+	l.must("CREATE TEMP TABLE another(n num); INSERT INTO another VALUES (2)")
+	l.want("5", "SELECT another.n + plain.n FROM another, plain")
 }
 
 // TestTemporaryTablesOfDeadNode: what the sessions of a node that was killed had is
 // dropped, as soon as it is back or after a while.
 func TestTemporaryTablesOfDeadNode(t *testing.T) {
-	c := harness.Start(t, 3)
+	c := startWithDomain(t)
 	leader := c.Leader() // killed too: the next leader has to find out
 	var others []*locker
 	for _, n := range c.Nodes {
@@ -138,10 +151,10 @@ func TestTemporaryTablesOfDeadNode(t *testing.T) {
 		}
 	}
 	dead, living := newLocker(t, leader), others[0]
-	dead.must("CREATE TEMP TABLE mine(id serial PRIMARY KEY, n int); CREATE TEMP VIEW over AS SELECT * FROM mine")
-	dead.must("BEGIN; CREATE TEMP TABLE uncommitted(n int)")
-	living.must("CREATE TEMP TABLE mine(n int)")
-	living.must("CREATE TABLE kept(n int)")
+	dead.must("CREATE TEMP TABLE mine(id serial PRIMARY KEY, n num); CREATE TEMP VIEW over AS SELECT * FROM mine")
+	dead.must("BEGIN; CREATE TEMP TABLE uncommitted(n num)")
+	living.must("CREATE TEMP TABLE mine(n num)")
+	living.must("CREATE TABLE kept(n num)")
 	leader.Kill()
 	living.must("INSERT INTO mine VALUES (1)")
 	for began := time.Now(); living.must(countTemporary) != "1"; time.Sleep(10 * time.Millisecond) {
@@ -156,7 +169,7 @@ func TestTemporaryTablesOfDeadNode(t *testing.T) {
 
 	again := newLocker(t, leader)
 	again.want("1", countTemporary)
-	again.must("CREATE TEMP TABLE mine(n int)")
+	again.must("CREATE TEMP TABLE mine(n num)")
 	living.must("DISCARD TEMP")
 	leader.Kill()
 	leader.Start()
@@ -166,7 +179,7 @@ func TestTemporaryTablesOfDeadNode(t *testing.T) {
 
 	// One that is stopped drops them before it ends.
 	again = newLocker(t, leader)
-	again.must("CREATE TEMP TABLE mine(n int)")
+	again.must("CREATE TEMP TABLE mine(n num)")
 	leader.Stop()
 	living.want("0", countTemporary)
 }
@@ -174,17 +187,17 @@ func TestTemporaryTablesOfDeadNode(t *testing.T) {
 // TestTemporaryTablesOfFrozenNode: a session whose temporary tables were dropped
 // because its node did not answer cannot go on.
 func TestTemporaryTablesOfFrozenNode(t *testing.T) {
-	c := harness.Start(t, 3)
+	c := startWithDomain(t)
 	frozen := c.Nodes[0]
 	if c.Leader() == frozen {
 		frozen = c.Nodes[1]
 	}
 	owner, stranger := newLocker(t, frozen), newLocker(t, c.Leader())
-	stranger.must("CREATE TABLE written(n int)")
-	owner.must("CREATE TEMP TABLE mine(n int)")
+	stranger.must("CREATE TABLE written(n num)")
+	owner.must("CREATE TEMP TABLE mine(n num)")
 	frozen.Freeze()
 	t.Logf("dropped %v after the freeze", stranger.swept())
-	stranger.must("CREATE TEMP TABLE mine(n int)") // in the schema that the other believes is its own
+	stranger.must("CREATE TEMP TABLE mine(n num)")
 	late := owner.start("INSERT INTO written VALUES (1)")
 	frozen.Thaw()
 	frozen.WaitReady()
@@ -201,20 +214,21 @@ func TestTemporaryTablesOfFrozenNode(t *testing.T) {
 // tables, as applications do. They do not meet for the schema, and none is lost.
 func TestTemporaryTablesConcurrently(t *testing.T) {
 	const clients, rounds = 6, 5
-	c := harness.Start(t, 3)
+	c := startWithDomain(t)
 	c.Nodes[0].MustQuery("CREATE TABLE totals(id int PRIMARY KEY, n int NOT NULL)")
 	var running sync.WaitGroup
 	for i := range clients {
 		l := newLocker(t, c.Nodes[i%3])
 		running.Go(func() {
 			for round := range rounds {
-				loadThroughTemporary(l, 1000*i+10*round)
+				loadThroughTemporary(l, 1000*i+10*round, [...]string{"LIKE totals INCLUDING DEFAULTS", "id int, n num"}[round%2])
 			}
 			l.Close(context.Background())
 		})
 	}
 	running.Wait()
-	newLocker(t, c.Nodes[1]).swept()
+	last := newLocker(t, c.Nodes[1])
+	last.until("0", "SELECT count(*) FROM pg_namespace WHERE nspname LIKE 'pg\\_temp%'")
 	same := ""
 	for _, n := range c.Nodes {
 		l := newLocker(t, n)
@@ -231,10 +245,10 @@ func TestTemporaryTablesConcurrently(t *testing.T) {
 	}
 }
 
-// loadThroughTemporary loads ten rows in one block.
-func loadThroughTemporary(l *locker, first int) {
+// loadThroughTemporary loads ten rows in one block, through a table with some columns.
+func loadThroughTemporary(l *locker, first int, columns string) {
 	for _, sql := range []string{
-		"BEGIN", "CREATE TEMP TABLE staged(LIKE totals INCLUDING DEFAULTS) ON COMMIT DROP",
+		"BEGIN", "CREATE TEMP TABLE staged(" + columns + ") ON COMMIT DROP",
 		fmt.Sprintf("INSERT INTO staged SELECT %d + g, 1 FROM generate_series(1, 10) g", first),
 		"INSERT INTO totals SELECT * FROM staged ON CONFLICT (id) DO UPDATE SET n = totals.n + excluded.n",
 		"COMMIT",

@@ -43,7 +43,7 @@ var order = strings.Fields(`
 	sqlfsm/replay pgsql/plpgsql archive/restore
 
 	service/sequence
-	txn/plans txn/overlay txn/resultset txn/script txn/rowlocks txn/staging
+	txn/plans txn/overlay txn/resultset txn/local txn/script txn/rowlocks txn/staging
 	service/advisorylock service/notify service/oid service/xactid
 	service/cumulative service/statistics service/querystats service/backfill service/sweep service/diskspace
 	txn

@@ -82,6 +82,9 @@ type Catalog struct {
 	*Shared
 	authority
 
+	local      *Local   // the relations that only one session has, or nil
+	replicated *Catalog // the same catalog without them, or nil
+
 	// Derived from the above.
 	schemaNames    map[string]*Schema
 	relationNames  *versioned[objectName, *Relation]

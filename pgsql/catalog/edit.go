@@ -85,7 +85,7 @@ func (e *Edit) Schema(name string) *Schema {
 
 // NewSchema creates a schema.
 func (e *Edit) NewSchema(name string, owner uint32) *Schema {
-	if _, temporary := TemporaryNumber(name); temporary { // sessions of all roles have it in turn
+	if _, temporary := TemporaryNumber(name); temporary { // as in PostgreSQL
 		owner = BootstrapUserOID
 	}
 	s := &Schema{OID: e.NewOID(), Name: name, Owner: owner}

@@ -30,6 +30,15 @@ const (
 // physical DDL is the planner's.
 func (e *Edit) Operations() []Op {
 	next := e.Catalog()
+	w := e.rowOperations()
+	e.dropGathered(w)
+	e.addVersions(w, next)
+	e.addGrants(w)
+	return w.ops
+}
+
+// rowOperations is the part of Operations that records the changed objects themselves.
+func (e *Edit) rowOperations() *opWriter {
 	before, after := e.rows()
 	// Those of one table become one statement.
 	slices.SortStableFunc(before, byTable)
@@ -78,10 +87,7 @@ func (e *Edit) Operations() []Op {
 	}
 	e.addSequences(&w)
 	e.dropStatistics(&w)
-	e.dropGathered(&w)
-	e.addVersions(&w, next)
-	e.addGrants(&w)
-	return w.ops
+	return &w
 }
 
 func byTable(a, b row) int { return cmp.Compare(a.table.name, b.table.name) }

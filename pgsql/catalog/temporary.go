@@ -82,35 +82,12 @@ func (c *Catalog) SchemaNamed(path []string, name string) *Schema {
 	return c.schemaNames[name]
 }
 
-// TemporarySchemas returns the schemas of temporary relations that are not empty,
-// in the order of OIDs.
+// TemporarySchemas returns the schemas of temporary relations, in the order of their OIDs.
 func (c *Catalog) TemporarySchemas() []*Schema {
-	all := map[uint32]*Schema{}
-	for oid, s := range c.schemas { // in any order: it makes a map
-		if _, ok := TemporaryNumber(s.Name); ok {
-			all[oid] = s
-		}
-	}
-	filled := map[uint32]*Schema{}
-	if len(all) == 0 {
-		return nil
-	}
-	for _, r := range c.relations.all() {
-		if s := all[r.Schema]; s != nil {
-			filled[s.OID] = s
-		}
-	}
-	for _, f := range c.functions.all() {
-		if s := all[f.SchemaOID]; s != nil {
-			filled[s.OID] = s
-		}
-	}
-	for _, x := range c.Entities(0) {
-		if s := all[x.Schema]; s != nil {
-			filled[s.OID] = s
-		}
-	}
-	return sortedValues(filled)
+	return slices.DeleteFunc(sortedValues(c.schemas), func(s *Schema) bool {
+		_, temporary := TemporaryNumber(s.Name)
+		return !temporary
+	})
 }
 
 // temporaryName is the schema's name in definitions: a temporary relation is

@@ -224,8 +224,14 @@ func (a planner) statement(stmt ast.Stmt) *Statement {
 // schemaChange is the plan of a change of the schema.
 func (a planner) schemaChange(c *ddl.Change) *Statement {
 	a.admin().AuthorizeChange(c)
+	return a.authorizedChange(c)
+}
+
+// authorizedChange is schemaChange without the check of privileges.
+func (a planner) authorizedChange(c *ddl.Change) *Statement {
 	st := &Statement{Kind: Schema, Temporary: c.Temporary}
 	st.SchemaChange = SchemaChange{NewCatalog: c.Catalog, Changes: c.Changed, Rewrites: c.Rewrites, Refiled: c.Refiled, Restarts: c.Restarts, OnCommit: c.OnCommit, change: c}
+	st.Placement, st.LocalRestarts = c.Placement, c.LocalRestarts
 	a.callsOfChange(st, c)
 	if st.Ops = c.Ops; c.Catalog == nil {
 		st.Kind, st.Clears = Write, true

@@ -184,6 +184,9 @@ type SchemaChange struct {
 	EventTag   string            // the command tag that event triggers see; "" where it fires none
 	Events     *ddl.Events       // nil where the database has no event triggers
 	change     *ddl.Change       // until the plan is made
+
+	Placement     catalog.Placement
+	LocalRestarts []catalog.SequenceRestart // the states that it gives local sequences
 }
 
 // Command is the statement's name in messages: its tag without the oid that INSERT once

@@ -7,8 +7,10 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
 )
 
 // finishTemporary tells whether the statement changes temporary relations only.
@@ -19,6 +21,8 @@ func (a planner) finishTemporary(st *Statement) {
 	}
 	switch target := a.names.Catalog.RelationByOID(st.Target); {
 	case a.names.Found.KeptSequence || a.names.Found.Effects.Has(effect.Notifies):
+	case target != nil && target.System && !target.OfLargeObjects() && a.names.Catalog.Local().HasRelations():
+		st.Placement = catalog.NeedsLocal // The log has to find the rows that the session sees.
 	case target != nil:
 		st.Temporary = target.IsTemporary() &&
 			!slices.ContainsFunc(st.OtherTargets, func(oid uint32) bool { return !a.names.Catalog.RelationByOID(oid).IsTemporary() })
@@ -29,8 +33,33 @@ func (a planner) finishTemporary(st *Statement) {
 	}
 }
 
-// DropTemporary plans the drop of all relations of a schema, and of what depends on
-// them. It returns nil where the schema has none.
+// Replica is what a session gives the replicated catalog of its local objects.
+type Replica = ddl.Replica
+
+// Replicate plans the creation of these in the replicated catalog.
+func Replicate(what *Replica, opt lookup.Options) (*Statement, error) {
+	opt.Catalog = opt.Catalog.Replicated()
+	a := newPlanner("", opt, analyze.CatalogText)
+	return a.finished(func() *Statement { return a.authorizedChange(ddl.New(a.analyzer).Replicate(what)) })
+}
+
+// ForgetLocal plans the drop of all local objects of a catalog, which are about to be replicated.
+func ForgetLocal(cat *catalog.Catalog) *Statement {
+	st, drop := &Statement{Kind: Schema}, emit.Op{Step: emit.DropTables}
+	st.Placement, st.NewCatalog = catalog.InSession, cat.Replicated()
+	for _, r := range cat.Local().Relations() {
+		for i, names := 0, r.StoredTables(); r.Stored() && i < len(names); i++ {
+			drop.Params = append(drop.Params, types.TextValue(names[i]))
+		}
+	}
+	if drop.Params != nil {
+		st.Ops = []emit.Op{drop}
+	}
+	return st
+}
+
+// DropTemporary plans the drop of a schema of temporary relations, of all that is in it, and of what depends on
+// that. It returns nil where there is no such schema.
 func DropTemporary(cat *catalog.Catalog, schema string) (*Statement, error) {
 	a := newPlanner("", lookup.Options{Catalog: cat, SearchPath: []string{schema}}, analyze.CatalogText)
 	return a.finished(func() *Statement {
@@ -50,7 +79,7 @@ func EndTransaction(cat *catalog.Catalog, own string, drop, empty []uint32, dirt
 	a := newPlanner("", lookup.Options{Catalog: cat, SearchPath: []string{own}}, analyze.CatalogText)
 	return a.finished(func() *Statement {
 		c := ddl.New(a.analyzer).EndTransaction(drop, empty, dirty)
-		if len(c.Ops) == 0 {
+		if len(c.Ops) == 0 && c.Catalog == nil {
 			return nil
 		}
 		return a.schemaChange(c)

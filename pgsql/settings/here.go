@@ -175,6 +175,7 @@ var here = map[string][]change{
 	"lock_timeout":                        {limit(func(s *State) *time.Duration { return &s.LockTimeout })},
 	"log_file_mode":                       {octal},
 	"log_timezone":                        {starts("UTC")},
+	"temp_buffers":                        {kept(func(s *State, value string) { s.TempBufferBytes = integer(value) << 13 })},
 	"maintenance_work_mem":                {kept(func(s *State, value string) { s.MaintenanceBytes = integer(value) << 10 })},
 	"max_connections":                     {starts("1000")},
 	"max_parallel_workers":                {kept(func(s *State, value string) { s.Parallel.Workers = int(integer(value)) })},

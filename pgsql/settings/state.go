@@ -358,6 +358,7 @@ func derive(set map[string]string) *State {
 type Memory struct {
 	WorkBytes        int64   // work_mem
 	MaintenanceBytes int64   // maintenance_work_mem
+	TempBufferBytes  int64   // temp_buffers
 	HashFactor       float64 // hash_mem_multiplier
 	TempFileBytes    int64   // temp_file_limit; negative for none
 }

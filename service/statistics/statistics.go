@@ -101,7 +101,7 @@ func (a Analyzer) Measure(ctx context.Context, cat *catalog.Catalog, tables []*c
 }
 
 func has(r *catalog.Relation) bool {
-	return r != nil && r.Stored() && r.Physical != "" && !r.System
+	return r != nil && r.Stored() && r.Physical != "" && !r.System && !r.IsLocal()
 }
 
 func (a Analyzer) count(ctx context.Context, cat *catalog.Catalog, table *catalog.Relation) (c counted, err error) {

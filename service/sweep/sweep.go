@@ -1,8 +1,8 @@
 // Package sweep drops temporary relations: those of a session that ends, and those that
 // sessions have left behind. It also drops what is left of index builds.
 //
-// Temporary relations are relations like all others, in a schema pg_temp_<number> that belongs to the session
-// which has the advisory lock of that number.
+// The temporary relations that are replicated are in a schema pg_temp_<number>, which belongs to the session that has the advisory
+// lock of that number. The schema goes with them.
 package sweep
 
 import (
@@ -20,7 +20,7 @@ import (
 // Propose carries an entry through the log.
 type Propose func(context.Context, *raftlog.Entry) (raftlog.Result, error)
 
-// Drop drops the relations that a schema of temporary relations has in cat. done is false
+// Drop drops a schema of temporary relations with all that it has in cat. done is false
 // where the schema of the database is another one meanwhile.
 func Drop(ctx context.Context, cat *catalog.Catalog, schema string, now time.Time, propose Propose) (done bool, err error) {
 	st, err := plan.DropTemporary(cat, schema)
@@ -55,9 +55,8 @@ type Sweeper struct {
 // sweepLimit bounds one attempt to drop what is in a schema.
 const sweepLimit = 10 * time.Second
 
-// Sweep drops the contents of the schemas whose lock nobody has. A session that
-// takes the lock meanwhile does not use the schema before it is empty, and what it
-// makes there then has another schema version than the drop depends on.
+// Sweep drops the schemas whose lock nobody has. If a session takes the lock meanwhile and makes something there, the
+// database has another schema version than the drop depends on.
 func (w *Sweeper) Sweep(ctx context.Context, cat *catalog.Catalog) {
 	if cat.Version != uint64(w.Store.SchemaVersion()) {
 		return // newer than the locks that can be seen: the next time
@@ -75,13 +74,13 @@ func (w *Sweeper) Sweep(ctx context.Context, cat *catalog.Catalog) {
 	}
 	for _, s := range schemas {
 		if !owned[s.Name] {
-			w.empty(ctx, cat, s.Name)
+			w.drop(ctx, cat, s.Name)
 		}
 	}
 }
 
-// empty drops what the schema has in cat.
-func (w *Sweeper) empty(ctx context.Context, cat *catalog.Catalog, schema string) {
+// drop drops a schema as it is in cat.
+func (w *Sweeper) drop(ctx context.Context, cat *catalog.Catalog, schema string) {
 	ctx, done := context.WithTimeout(ctx, sweepLimit)
 	defer done()
 	dropped, err := Drop(ctx, cat, schema, w.Now(), w.Propose)

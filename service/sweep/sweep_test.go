@@ -28,8 +28,8 @@ func TestWhatASessionLeftIsDropped(t *testing.T) {
 			}
 			return ""
 		}
-		exec(stays, "CREATE TEMP TABLE mine(a int)")
-		exec(loses, "CREATE TEMP TABLE theirs(a int)")
+		exec(stays, "CREATE TEMP VIEW mine AS SELECT 1")
+		exec(loses, "CREATE TEMP VIEW theirs AS SELECT 2")
 		for _, row := range leader.Store.First().AdvisoryLocks() {
 			if row.Holder.Node != "n2" {
 				continue

@@ -20,11 +20,11 @@ type View struct {
 }
 
 // New lays a workspace over a newer snapshot with the same schema. changed are the tables of the query that the transaction has
-// changed. Later changes do not show in the view, if they are made in another workspace.
+// changed, and its local ones, which the snapshot lacks. Later changes do not show in the view, if they are made in another workspace.
 func New(w *sqlfsm.Workspace, changes *Changes, newer *sqlfsm.Reader, changed []*catalog.Relation) View {
 	v := View{Workspace: w, Newer: newer, tables: map[uint32]*table{}, trees: map[string]*table{}}
 	for _, r := range changed {
-		t := &table{oid: r.OID, changes: changes, mark: changes.Mark(), firstOwn: w.RowAt(r.Physical, 0)}
+		t := &table{oid: r.OID, local: r.IsLocal(), changes: changes, mark: changes.Mark(), firstOwn: w.RowAt(r.Physical, 0)}
 		v.tables[r.OID], v.trees[r.Physical] = t, t
 		for _, index := range r.Indexes {
 			v.trees[index.Physical] = t
@@ -41,9 +41,15 @@ func (v View) Index() raftlog.Index {
 	return v.Workspace.Index
 }
 
+// inWorkspace tells whether the view has a table just as the workspace has it.
+func (v View) inWorkspace(table uint32) bool {
+	t := v.tables[table]
+	return v.Newer == nil || t != nil && t.local
+}
+
 // Numbers is sqlfsm.Workspace.Numbers for a rowid of the view.
 func (v View) Numbers(table uint32, rowid int64) bool {
-	if v.Newer == nil {
+	if v.inWorkspace(table) {
 		return v.Workspace.Numbers(table, rowid)
 	}
 	return v.tables[table].numbers(rowid)
@@ -51,7 +57,7 @@ func (v View) Numbers(table uint32, rowid int64) bool {
 
 // PlaceOf is sqlfsm.Workspace.PlaceOf for a rowid of the view.
 func (v View) PlaceOf(table uint32, rowid int64) int64 {
-	if v.Newer == nil {
+	if v.inWorkspace(table) {
 		return v.Workspace.PlaceOf(catalog.TablePhysical(table), rowid)
 	} else if v.tables[table].numbers(rowid) {
 		return ownRows - rowid
@@ -62,7 +68,7 @@ func (v View) PlaceOf(table uint32, rowid int64) int64 {
 // Source returns the connection that has a row of the view, and the row's rowid there.
 func (v View) Source(table uint32, rowid int64) (*sqlite.Conn, int64) {
 	switch t := v.tables[table]; {
-	case v.Newer == nil:
+	case v.inWorkspace(table):
 		return v.Workspace.Conn, rowid
 	case t != nil && t.changed(rowid):
 		return v.Workspace.Conn, t.inWorkspace(rowid)
@@ -82,6 +88,7 @@ const ownRows = 1 << 62
 // table is one that the transaction has changed.
 type table struct {
 	oid      uint32
+	local    bool // only the workspace has it
 	changes  *Changes
 	mark     Mark  // when the view was made
 	firstOwn int64 // the rowid in the workspace of the row that is ownRows in the view, or 0 if there is none
@@ -120,8 +127,11 @@ type snapshot struct {
 
 // Open implements storage.Snapshot.
 func (s snapshot) Open(tree *storage.Tree, use storage.Use) (storage.Cursor, error) {
-	newer, err := s.Snapshot.Open(tree, use)
 	t := s.trees[tree.Name]
+	if t != nil && t.local {
+		return s.own.Open(tree, use)
+	}
+	newer, err := s.Snapshot.Open(tree, use)
 	if err != nil || t == nil {
 		return newer, err
 	}

@@ -51,7 +51,7 @@ func (c *Cache) Get(key Key, cat *catalog.Catalog) *Plan {
 	c.mu.RLock()
 	p := c.entries[key]
 	c.mu.RUnlock()
-	if p == nil || p.Version == cat.Version {
+	if p == nil || p.Version == cat.Version && p.Catalog.Local() == cat.Local() {
 		return p
 	}
 	next := p.Carry(cat)
@@ -69,7 +69,7 @@ func (c *Cache) Put(key Key, p *Plan) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if p.Version > c.oldest+versionsMax {
-		c.follow(p.Catalog)
+		c.follow(p.Catalog.Replicated())
 	}
 	c.drop(key)
 	for k := range c.entries { // map order: some entries, whichever

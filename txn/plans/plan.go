@@ -32,6 +32,9 @@ type Plan struct {
 	MayWrite []uint32             // tables that a statement which writes names, and those that foreign keys' actions reach
 	OIDs     catalog.OIDs         // that the objects which it makes have
 
+	// NamesLocal tells that it uses a local relation, and readsSystem that it reads a system catalog.
+	NamesLocal, readsSystem bool
+
 	// Simple tells that every node can run the statement in no time: it may go straight to the log.
 	Simple bool
 	// TableLocks are taken before the statement runs, StraightLocks in the place of those of its rows.
@@ -66,6 +69,8 @@ type Circumstances struct {
 	Families *catalog.Catalog
 	// Gone is plan.Options.Gone. A plan with any is for one run, too.
 	Gone []uint32
+	// Replica, unless nil, takes the place of the statement: the plan is that of plan.Replicate.
+	Replica *plan.Replica
 }
 
 // Fingerprint is a statement as pg_stat_statements knows it.
@@ -97,7 +102,13 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 		p.Show(st.Columns)
 	}
 	for _, d := range st.Depends {
-		p.Used = append(p.Used, raftlog.Dependency{Relation: d.Relation, Version: raftlog.SchemaVersion(d.Version)})
+		if !catalog.IsLocalVersion(d.Version) {
+			p.Used = append(p.Used, raftlog.Dependency{Relation: d.Relation, Version: raftlog.SchemaVersion(d.Version)})
+		}
+	}
+	for _, oid := range slices.Concat(st.ReadsRelations, st.DrawsFrom, []uint32{st.Target}) {
+		r := cat.RelationByOID(oid)
+		p.NamesLocal, p.readsSystem = p.NamesLocal || r.IsLocal(), p.readsSystem || r != nil && r.System && !r.OfLargeObjects()
 	}
 	if st.Executable {
 		p.variants = &variants{}
@@ -256,13 +267,14 @@ func (p *Plan) NewerThan(version raftlog.SchemaVersion) bool {
 
 // Fits tells whether the plan was made for the catalog.
 func (p *Plan) Fits(cat *catalog.Catalog) bool {
-	return p.Kind == plan.Utility || p.Version == cat.Version && (!p.Private || p.Catalog == cat)
+	return p.Kind == plan.Utility || p.Version == cat.Version && p.Catalog.Local() == cat.Local() && (!p.Private || p.Catalog.Replicated() == cat.Replicated())
 }
 
 // Carry returns the plan for another catalog, in which nothing has changed that it is
 // about, or nil.
 func (p *Plan) Carry(cat *catalog.Catalog) *Plan {
-	if p.Private || p.Catalog.Level != cat.Level || !p.Holds(cat) {
+	ofWholeSchema := func(d plan.Dependency) bool { return d.Relation == 0 }
+	if p.Private || p.Catalog.Level != cat.Level || !p.Holds(cat) || p.Catalog.Local() != cat.Local() && slices.ContainsFunc(p.Depends, ofWholeSchema) {
 		return nil
 	}
 	return p.Keep(cat)
@@ -295,7 +307,7 @@ func (p *Plan) Without(n int) *Plan {
 // Replanning returns the circumstances for another plan of the statement. Once a statement is under way it keeps the
 // children and partitions that it has found, as in PostgreSQL.
 func (p *Plan) Replanning(cat *catalog.Catalog) Circumstances {
-	under := Circumstances{Catalog: cat, Literals: p.Literals, ByExecutor: p.ByExecutor, Families: p.Families, Gone: p.Gone}
+	under := Circumstances{Catalog: cat, Literals: p.Literals, ByExecutor: p.ByExecutor, Families: p.Families, Gone: p.Gone, Replica: p.Replica}
 	if p.ForPart > 0 && p.Families == nil {
 		under.Families = p.Catalog
 	}

@@ -33,7 +33,7 @@ type Snapshot struct {
 // For returns the snapshot as a plan needs it that was made for a catalog, or for DDL of the transaction on top of that.
 // adopts tells that this is more than it has. Without runs the plan cannot run on it.
 func (s Snapshot) For(p *Plan, cat *catalog.Catalog) (next Snapshot, adopts, runs bool) {
-	if s.Through != nil && s.Through.Version > cat.Version {
+	if cat = cat.Replicated(); s.Through != nil && s.Through.Version > cat.Version {
 		cat = s.Through
 	}
 	if cat.Version <= s.Catalog.Version && s.Emptied == nil {
@@ -62,6 +62,7 @@ func (s Snapshot) wantedBy(p *Plan, cat *catalog.Catalog) (wanted map[uint32]pla
 	}
 	for _, oid := range slices.Concat(p.Touches, p.DrawsFrom) {
 		switch was, is := s.Catalog.RelationByOID(oid), cat.RelationByOID(oid); {
+		case p.IsLocal() && is == nil, p.Catalog.RelationByOID(oid).IsLocal():
 		case is == nil || is.System: // functions of the catalog have to know the objects that its rows name
 			runs = runs && own
 		case was == nil && (is.Stored() || is.Sequence != nil), s.isEmptied(oid):
@@ -90,6 +91,7 @@ func (s Snapshot) lacks(p *Plan, wanted map[uint32]planddl.Use, cat *catalog.Cat
 // useOf tells what a plan does with its relations.
 func useOf(p *Plan) planddl.Use {
 	switch {
+	case p.IsLocal():
 	case p.Kind == plan.Schema:
 		return planddl.Alters
 	case p.Kind != plan.Read || p.LocksRows():

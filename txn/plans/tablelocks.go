@@ -16,7 +16,7 @@ import (
 // temporary ones have none here.
 func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) (named []locks.Item, descendants map[uint32]descendantLocks) {
 	l, ddl := lockList{cat: cat}, st.Kind == plan.Schema || st.Clears
-	if ddl {
+	if ddl && st.Placement != catalog.InSession {
 		l.ofSchemaChange(st, stmt)
 	}
 	insert, _ := stmt.(*ast.InsertStmt)

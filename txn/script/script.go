@@ -11,6 +11,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/spill"
+	"polyreme/txn/local"
 	"polyreme/txn/plans"
 )
 
@@ -23,6 +24,9 @@ type Script struct {
 	// Wrote has the tables that the transaction may have changed rows of, and Made the relations that it
 	// has created, also in steps that are undone.
 	Wrote, Made map[uint32]bool
+
+	// Committed is the state of the session's local relations before the first step.
+	Committed *local.State
 
 	// Ending follows all other operations of the entry.
 	Ending []raftlog.Operation
@@ -42,7 +46,7 @@ type Script struct {
 type OwnSchema struct {
 	Changed bool
 	Base    uint64           // version of the catalog that the first change was planned for
-	Catalog *catalog.Catalog // nil while it is still that of the state
+	Catalog *catalog.Catalog // without local relations; nil while it is still that of the state
 }
 
 // unnumberedFirst is beyond the numbers that the statements of an entry may have.
@@ -64,6 +68,9 @@ func (t *Script) PrivateNumber() int {
 // Push appends a step.
 func (t *Script) Push(st *Step) {
 	st.Schema, st.bytes = t.Schema(), t.Bytes()+st.size()
+	if st.locals = t.Locals(); st.Sets != nil {
+		st.locals = *st.Sets
+	}
 	st.removed = t.removed().with(st.Removes)
 	for _, row := range st.Removes {
 		t.Wrote = with(t.Wrote, row.Key.Relation) // queries of it read the workspace
@@ -83,10 +90,10 @@ func (t *Script) changeSchema(st *Step) {
 		st.Schema.Changed, st.Schema.Base = true, p.Version
 	}
 	if p.NewCatalog != nil {
-		st.Schema.Catalog = p.NewCatalog
+		st.Schema.Catalog = p.NewCatalog.Replicated()
 	}
 	for _, oid := range p.Changes {
-		if p.Catalog.RelationByOID(oid) == nil && p.NewCatalog.RelationByOID(oid) != nil {
+		if p.Catalog.Replicated().RelationByOID(oid) == nil && p.NewCatalog.RelationByOID(oid) != nil {
 			t.Made = with(t.Made, oid)
 		}
 	}
@@ -163,11 +170,11 @@ func (t *Script) Numbered(n int) *Step {
 	return nil
 }
 
-// Writes tells whether the script changes anything. A transaction that only read saw one
+// Writes tells whether the script changes anything but local relations. A transaction that only read saw one
 // state, and has nothing to validate.
 func (t *Script) Writes() bool {
 	return t.Replaced != nil || slices.ContainsFunc(t.Steps, func(st *Step) bool {
-		return st.Form != Check && st.Operates() || len(st.Notified)+len(st.Sequences) > 0
+		return st.Form != Check && st.Operates() && !st.Local() || len(st.Notified)+len(st.Sequences) > 0
 	})
 }
 
@@ -197,7 +204,7 @@ func (t *Script) Created() (tables []plan.OnCommit) {
 // Written are the tables whose rows the steps change, but for temporary ones.
 func (t *Script) Written() []uint32 {
 	return t.gather(func(st *Step) []uint32 {
-		if st.Form == Check || st.Plan.Temporary {
+		if st.Form == Check || st.Plan.Temporary || st.Local() {
 			return nil
 		}
 		return st.Tables

@@ -58,6 +58,11 @@ type Step struct {
 	// Inherits, of a Check without operations, gives a row the values that the next step has found in it; or nil.
 	Inherits *Inheritance
 
+	// Sets, unless it is nil, is the state in which the step leaves the session's local relations. Shows, of a Check without
+	// operations, writes their rows to the system catalogs of the workspace.
+	Sets  *Locals
+	Shows []raftlog.Operation
+
 	// Ahead, of DDL, is what its operations have no need to do any more; or nil.
 	Ahead *Ahead
 
@@ -75,13 +80,16 @@ type Step struct {
 	Rerun *Rerun
 
 	Schema  OwnSchema // after it
+	locals  Locals    // the same
 	bytes   int64     // about the memory of the script up to it
 	removed *removal  // Removes of the script up to it
 	weights Weights   // before Script.Replace; nil until then
 }
 
-// ChangesSchema tells whether the step is DDL.
-func (st *Step) ChangesSchema() bool { return st.Form == Statement && st.Plan.Kind == plan.Schema }
+// ChangesSchema tells whether the step is DDL for the log.
+func (st *Step) ChangesSchema() bool {
+	return st.Form == Statement && st.Plan.Kind == plan.Schema && !st.Local()
+}
 
 // Operates tells whether the step has operations.
 func (st *Step) Operates() bool { return len(st.Operations) > 0 || !st.Spilled.Empty() }
@@ -156,6 +164,7 @@ type Rerun struct {
 // Carried returns a step in another form than Statement for another catalog, nil where one of its
 // tables, or of those that it has read, is not what it was.
 func (st *Step) Carried(cat *catalog.Catalog) *Step {
+	cat = cat.With(st.Catalog.Local())
 	if slices.ContainsFunc(slices.Concat(st.used(), st.Reads), func(oid uint32) bool {
 		was, is := st.Catalog.RelationByOID(oid), cat.RelationByOID(oid)
 		return !plans.SameColumns(was, is) || st.Form != Check && slices.Contains(st.Tables, oid) && !plans.SameRows(was, is)

@@ -28,6 +28,9 @@ type Change struct {
 	Role      uint32    // that the functions of Fill run as, 0 for the client's
 	Relies    func(func(relation uint32, version uint64))
 
+	Placement     catalog.Placement
+	LocalRestarts []catalog.SequenceRestart // the states that it gives local sequences
+
 	planner *Planner // that has edited the catalog, or nil
 }
 
@@ -47,13 +50,18 @@ func (d *Planner) Finish() *Change {
 	}
 	c := &Change{planner: d, Catalog: d.Edit.Catalog(), OnCommit: d.onCommit, Relies: d.Edit.ReliesOn, Scans: d.scans}
 	d.checkNames(c.Catalog, d.Edit.Changed())
-	// The catalog's rows first: the default of a new column may draw from a
-	// sequence that is made here.
-	for _, op := range d.Edit.Operations() {
-		c.Ops = append(c.Ops, emit.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets})
+	if c.Placement, c.Catalog = d.Edit.Place(d.names.Temporary, d.namesLocal()); c.Placement == catalog.InSession {
+		c.LocalRestarts = d.Edit.Restarts()
+	} else {
+		// The catalog's rows first: the default of a new column may draw from a
+		// sequence that is made here.
+		for _, op := range d.Edit.Operations() {
+			c.Ops = append(c.Ops, emit.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets})
+		}
+		c.Rewrites = d.Edit.Rewrites()
 	}
 	c.Ops = append(c.Ops, d.ops...)
-	c.Changed, c.Rewrites, c.Refiled = d.Edit.Changed(), d.Edit.Rewrites(), d.refiled
+	c.Changed, c.Refiled = d.Edit.Changed(), d.refiled
 	d.checkRowTypes(c.Catalog, retyped)
 	return c
 }

@@ -21,6 +21,7 @@ const columnsMax = 1600 // MaxHeapAttributeNumber
 
 // CreateTable plans CREATE TABLE.
 func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
+	d.createsTable = true
 	d.checkCreateForm(s)
 	schema := d.creationSchema(s.Rel)
 	if d.Edit.NameTaken(schema.OID, s.Rel.Name) {

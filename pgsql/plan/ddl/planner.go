@@ -16,14 +16,15 @@ type Planner struct {
 	analyzer *analyze.Analyzer
 	names    *lookup.Names // the analyzer's
 
-	Edit     *catalog.Edit
-	ops      []emit.Op
-	onCommit *OnCommit
-	altered  []*alteration           // tables whose rows have yet to follow the catalog
-	rekeyed  []catalog.ForeignKeyRef // one of whose columns gets other values
-	scans    []Scan                  // that the client's node makes before the change
-	refiled  []uint32                // Change.Refiled
-	reshapes bool                    // columns are added, dropped or renamed
+	Edit         *catalog.Edit
+	ops          []emit.Op
+	onCommit     *OnCommit
+	altered      []*alteration           // tables whose rows have yet to follow the catalog
+	rekeyed      []catalog.ForeignKeyRef // one of whose columns gets other values
+	scans        []Scan                  // that the client's node makes before the change
+	refiled      []uint32                // Change.Refiled
+	reshapes     bool                    // columns are added, dropped or renamed
+	createsTable bool                    // the statement is CREATE TABLE, with or without AS
 
 	named     []catalog.Address // the objects that DROP names
 	commented catalog.Address   // that of COMMENT

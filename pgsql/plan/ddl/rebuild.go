@@ -51,7 +51,9 @@ func (t *alteration) showRewrite() {
 	for _, i := range t.r.Indexes {
 		add(i.OID)
 	}
-	t.add(renumber)
+	if !t.r.IsLocal() {
+		t.add(renumber)
+	}
 	t.refiled = append(t.refiled, t.r.OID)
 	for _, c := range t.r.Columns {
 		if c.Missing != "" && t.rewrites&rewritesDefault != 0 {

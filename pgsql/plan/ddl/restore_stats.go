@@ -23,6 +23,9 @@ const (
 // RestoreStats plans a change of the statistics of a relation or of a column.
 func (d *Planner) RestoreStats(s *ast.RestoreStatsStmt) *Change {
 	d.needFormat(raftlog.LaterDialect, "restoring statistics")
+	if r := d.names.Catalog.RelationByOID(s.Relation); r.IsLocal() {
+		d.names.Use(r) // That replicates it.
+	}
 	key := []types.Value{types.IntValue(int64(s.Relation)), types.IntValue(int64(s.Column)), types.BoolValue(s.Inherited)}
 	d.add(emit.Op{SQL: addStatistic, Params: append(slices.Clip(key), types.BoolValue(s.Column != 0 && !s.Clears))})
 	switch {

@@ -25,6 +25,7 @@ func (d *Planner) SelectInto(s *ast.SelectStmt) *Change {
 // CreateTableAs plans CREATE TABLE AS: the table of the query's columns, and an
 // INSERT of its rows.
 func (d *Planner) CreateTableAs(s *ast.CreateTableAsStmt) *Change {
+	d.createsTable = true
 	sel, ok := s.Query.(*ast.SelectStmt)
 	if !ok {
 		d.failf(-1, pgerr.WrongObjectType, "prepared statement is not a SELECT")

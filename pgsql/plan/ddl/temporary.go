@@ -16,7 +16,7 @@ import (
 var ErrNeedsTemporary = pgerr.New(pgerr.InternalError, "the session has no schema of temporary relations")
 
 // temporarySchema returns the schema in which temporary relations go. It is made
-// with the first of them, and stays.
+// with the first of them, and stays until the session ends.
 func (d *Planner) temporarySchema() *catalog.Schema {
 	own := d.names.Temporary
 	if own == "" {
@@ -88,13 +88,19 @@ func (d *Planner) viewName(s *ast.ViewStmt) *ast.RangeVar {
 	return lookup.WithoutPlace(&rv)
 }
 
-// DropTemporary plans the drop of the session's own temporary relations; nil where
-// there are none.
+// DropTemporary plans the drop of the session's schema of temporary relations with all that is in it; nil where there is no such schema.
 func (d *Planner) DropTemporary() *Change {
 	own := d.names.Catalog.Schema(d.names.Temporary)
 	if own == nil {
 		return nil
 	}
+	d.emptyTemporary(own)
+	d.Edit.DropSchema(own.OID)
+	return d.Finish()
+}
+
+// emptyTemporary drops all that is in a schema of temporary relations, and tells whether there was anything.
+func (d *Planner) emptyTemporary(own *catalog.Schema) bool {
 	var all []*catalog.Relation
 	for _, r := range d.names.Catalog.Relations() {
 		if r.Schema == own.OID && r.Kind != catalog.KindIndex {
@@ -104,7 +110,7 @@ func (d *Planner) DropTemporary() *Change {
 	functions := slices.DeleteFunc(d.names.Catalog.Functions(), func(f *catalog.Function) bool { return f.SchemaOID != own.OID })
 	entities := slices.DeleteFunc(d.names.Catalog.Entities(0), func(x *catalog.Entity) bool { return x.Schema != own.OID })
 	if len(all)+len(functions)+len(entities) == 0 {
-		return nil
+		return false
 	}
 	drop := newDropper(d, ast.Cascade)
 	for _, x := range entities {
@@ -114,7 +120,7 @@ func (d *Planner) DropTemporary() *Change {
 		drop.run()
 	}
 	d.dropAll(all, functions...)
-	return d.Finish()
+	return true
 }
 
 // dropAll drops relations with everything that depends on them, and says nothing.
@@ -134,9 +140,9 @@ func (d *Planner) dropAll(relations []*catalog.Relation, functions ...*catalog.F
 
 // DiscardTemporary plans DISCARD TEMP.
 func (d *Planner) DiscardTemporary() *Change {
-	c := d.DropTemporary()
-	if c == nil {
-		c = d.Nothing()
+	c := d.Nothing()
+	if own := d.names.Catalog.Schema(d.names.Temporary); own != nil && d.emptyTemporary(own) {
+		c = d.Finish()
 	}
 	c.Temporary = true
 	return c
@@ -154,11 +160,15 @@ func (d *Planner) EndTransaction(drop, empty []uint32, dirty func(uint32) bool) 
 			}
 		}
 	}
-	c := &Change{}
+	c := &Change{Placement: placementOf(rels)}
 	for _, r := range d.childrenFirst(rels) {
-		if dirty(r.OID) {
-			d.names.Use(r)
-			d.names.Does(effect.Deletes)
+		if !dirty(r.OID) {
+			continue
+		}
+		d.names.Use(r)
+		if d.names.Does(effect.Deletes); r.IsLocal() {
+			c.Ops = append(c.Ops, d.clearOps(r)...)
+		} else {
 			c.Ops = append(c.Ops, emit.Op{SQL: "DELETE FROM " + r.Physical})
 		}
 	}

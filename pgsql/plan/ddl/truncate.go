@@ -50,11 +50,15 @@ func (d *Planner) Truncate(s *ast.TruncateStmt) (*Change, []*catalog.Relation) {
 		}
 	}
 	ordered := d.childrenFirst(rels)
-	c.Ops = append(d.clearOps(ordered...), d.showTruncation(ordered)...)
+	c.Ops, c.Placement = append(d.clearOps(ordered...), d.showTruncation(ordered)...), placementOf(rels)
 	for _, rel := range ordered {
 		d.names.Use(rel)
 		if s.RestartIdentity {
 			for _, seq := range d.names.Catalog.OwnedSequences(rel.OID) {
+				if seq.IsLocal() {
+					c.LocalRestarts = append(c.LocalRestarts, catalog.SequenceRestart{Sequence: seq.OID, Value: seq.Sequence.Start})
+					continue
+				}
 				c.Ops = append(c.Ops, restartSequence(seq))
 				c.Restarts = append(c.Restarts, seq.OID)
 				d.names.Does(effect.SequenceRows)

@@ -190,7 +190,9 @@ func (d *dropper) dropType(t *catalog.Type, name string) {
 
 // usedType tells whether a relation or a domain uses a type. Most row types are used by none.
 func (d *dropper) usedType(t *catalog.Type) bool {
-	if d.used == nil {
+	if catalog.IsLocalVersion(t.Version) { // Its table would not be local otherwise.
+		return false
+	} else if d.used == nil {
 		d.used = d.names.Catalog.TypesInUse()
 	}
 	return d.used[t.OID] || d.used[t.Array]

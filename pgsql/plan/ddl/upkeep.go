@@ -15,7 +15,11 @@ func (d *Planner) Upkeep(s *ast.UpkeepStmt) *Change {
 	if r == nil {
 		return d.Nothing()
 	}
-	d.renumber(s.Renumbered...)
+	if r.IsLocal() { // The system catalogs do not store its rows.
+		d.Edit.Relation(r.OID)
+	} else {
+		d.renumber(s.Renumbered...)
+	}
 	d.analyzer.UseSafePath()
 	d.reindex(r, s.Reindexed)
 	if s.Rows != nil {

@@ -1,0 +1,123 @@
+package session_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"polyreme/internal/sqltest"
+	"polyreme/raftlog"
+)
+
+// Plain temporary tables cost no entry, and no other session learns of them.
+func TestLocalTablesStayOutOfTheLog(t *testing.T) {
+	c := sqltest.Start(t, 2)
+	own, other := c.Nodes[1].Connect(), c.Nodes[0].Connect()
+	sqltest.Expect(t, other, "CREATE TABLE kept AS SELECT generate_series(1, 100) AS id", "")
+	sqltest.Expect(t, own, "CREATE TEMP TABLE first (n int)", "") // The node reserves some OIDs.
+	var entries atomic.Int64
+	c.Watch(func(*raftlog.Entry) { entries.Add(1) })
+	for _, sql := range []string{
+		"CREATE TEMP TABLE t (id serial PRIMARY KEY, n int, word text DEFAULT 'w')",
+		"INSERT INTO t (n) SELECT id FROM kept", "INSERT INTO t (n) VALUES (0)", "UPDATE t SET n = 1 WHERE id = 1", "DELETE FROM t WHERE id = 2",
+		"CREATE INDEX ON t (n)", "ALTER TABLE t ALTER n TYPE bigint", "ANALYZE t", "VACUUM t", "REINDEX TABLE t", "SELECT setval('t_id_seq', 500)",
+		"DROP TABLE IF EXISTS missing", "DROP TABLE IF EXISTS first", "CREATE TEMP TABLE IF NOT EXISTS t ()",
+		"BEGIN; CREATE TEMP TABLE staged ON COMMIT DROP AS TABLE kept; SELECT FROM pg_class; COMMIT",
+		"CREATE TEMP TABLE emptied (n int) ON COMMIT DELETE ROWS", "INSERT INTO emptied VALUES (1)", "TRUNCATE t RESTART IDENTITY",
+		"DISCARD TEMP", "CREATE TEMP TABLE t (LIKE kept)",
+	} {
+		if got := sqltest.Run(own, sql); strings.HasPrefix(got, "ERROR") || entries.Swap(0) > 0 {
+			t.Errorf("%s gives %q, or has made an entry", sql, got)
+		}
+	}
+	sqltest.Expect(t, other, "SELECT count(*) FROM pg_class WHERE relpersistence = 't'", "0")
+	if sqltest.Expect(t, own, "DISCARD ALL", ""); entries.Load() > 0 {
+		t.Error("DISCARD ALL has made an entry")
+	}
+}
+
+// A local table has the rows of a permanent one that gets the same statements, whatever of it is in memory, and while another writer makes
+// the transactions move. In the end it is replicated.
+func TestLocalTablesKeepTheirRows(t *testing.T) {
+	writes := []string{
+		"INSERT INTO $t (k, word) SELECT i % 50, repeat(md5(i::text), 1 + i % 40) FROM generate_series($n, $n + 700) i",
+		"INSERT INTO $t (k, word) VALUES ($n, repeat('long', 9000))",
+		"UPDATE $t SET word = reverse(word), k = k + 1 WHERE k % 7 = $n % 7",
+		"UPDATE $t SET k = k + (SELECT count(*) FROM shared) WHERE k = $n % 50",
+		"DELETE FROM $t WHERE k % 9 = $n % 9",
+		"DROP INDEX IF EXISTS $t_k; CREATE INDEX $t_k ON $t (k)",
+		"ALTER TABLE $t ALTER k TYPE bigint USING k + 1",
+		"TRUNCATE $t",
+	}
+	const content = "SELECT (count(*), md5(string_agg(k || word, ',' ORDER BY k, word)), (SELECT count(*) FROM $t WHERE k = 3)) FROM $t"
+	for seed := range uint64(3) {
+		c := sqltest.Start(t, 1)
+		random, own, other := rand.New(rand.NewPCG(seed, 0)), c.Nodes[0].Connect(), c.Nodes[0].Connect()
+		sqltest.Expect(t, other, "CREATE TABLE shared (id int PRIMARY KEY, n int); INSERT INTO shared VALUES (1, 0)", "")
+		sqltest.Expect(t, own, `SET temp_buffers = 100; SET polyreme.workspace_mem = '8MB';
+			CREATE TEMP TABLE mine (k int, word text); CREATE TABLE model (k int, word text)`, "")
+		on := func(table, sql string) string { return sqltest.Run(own, strings.ReplaceAll(sql, "$t", table)) }
+		compare := func(after string) {
+			if got, want := on("mine", content), on("model", content); got != want || strings.HasPrefix(want, "ERROR") {
+				t.Fatalf("seed %d, after %s: %s, want %s", seed, after, got, want)
+			}
+		}
+		for range 12 {
+			sqltest.Expect(t, own, "BEGIN; SAVEPOINT s", "")
+			for range 6 {
+				sql := strings.ReplaceAll(writes[max(random.IntN(len(writes)+2)-2, 0)], "$n", fmt.Sprint(random.IntN(1000)))
+				if got := on("mine", sql) + on("model", sql); got != "" {
+					t.Fatalf("seed %d, %s: %s", seed, sql, got)
+				}
+				switch random.IntN(6) {
+				case 0:
+					sqltest.Expect(t, own, "SAVEPOINT s", "")
+				case 1:
+					sqltest.Expect(t, own, "ROLLBACK TO s", "")
+				case 2:
+					id := fmt.Sprint(2 + random.Int32N(1<<30))
+					sqltest.Expect(t, other, "INSERT INTO shared VALUES ("+id+", 0)", "")
+					sqltest.Expect(t, own, "UPDATE shared SET n = 1 WHERE id = "+id+" RETURNING n", "1")
+				}
+				compare(sql)
+			}
+			end := [...]string{"COMMIT", "COMMIT", "COMMIT", "ROLLBACK"}[random.IntN(4)]
+			sqltest.Expect(t, own, end, "")
+			compare(end)
+		}
+		sqltest.Expect(t, own, "INSERT INTO mine TABLE model; INSERT INTO model TABLE model; CREATE TEMP VIEW over AS TABLE mine", "")
+		compare("CREATE VIEW")
+		sqltest.Expect(t, other, "SELECT count(*) FROM pg_class WHERE relname = 'mine'", "1")
+	}
+}
+
+// A block that fills a local table beside another writer does not write its changes again for each statement.
+func TestLocalTablesAreNotReplayed(t *testing.T) {
+	c := sqltest.Start(t, 1)
+	block, other := c.Nodes[0].Connect(), c.Nodes[0].Connect()
+	sqltest.Expect(t, other, "CREATE TABLE item (id int PRIMARY KEY)", "")
+	sqltest.Expect(t, block, "BEGIN; CREATE TEMP TABLE seen (id int UNIQUE, n int); INSERT INTO seen SELECT -i, 0 FROM generate_series(1, 1000) i", "")
+	const rounds = 100
+	for i := range rounds {
+		sqltest.Expect(t, other, fmt.Sprintf("INSERT INTO item VALUES (%d)", i), "")
+		sqltest.Expect(t, block, fmt.Sprintf("INSERT INTO seen SELECT id, 0 FROM item WHERE id = %d RETURNING n", i), "0")
+		sqltest.Expect(t, block, fmt.Sprintf("UPDATE seen SET n = n + 1 FROM item WHERE item.id = seen.id AND item.id = %d RETURNING n", i), "1")
+	}
+	if replayed := c.Nodes[0].Sessions.Traffic.Replayed.Load(); replayed > rounds {
+		t.Errorf("%d changes were written again in %d rounds", replayed, rounds)
+	}
+	sqltest.Expect(t, block, "COMMIT; SELECT sum(n) FROM seen", fmt.Sprint(rounds))
+}
+
+// A COMMIT that the log refuses leaves the local tables as they were.
+func TestLocalTablesShareTheOutcome(t *testing.T) {
+	c := sqltest.Start(t, 1)
+	own, other := c.Nodes[0].Connect(), c.Nodes[0].Connect()
+	sqltest.Expect(t, own, "CREATE TABLE shared (n int); CREATE TEMP TABLE mine AS SELECT 1 AS n", "")
+	sqltest.Expect(t, own, "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT count(*) FROM shared; UPDATE mine SET n = 2; CREATE TEMP TABLE more ()", "")
+	sqltest.Expect(t, other, "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT count(*) FROM shared; INSERT INTO shared VALUES (1); COMMIT", "")
+	sqltest.Expect(t, own, "INSERT INTO shared VALUES (2); COMMIT", "ERROR 40001")
+	sqltest.Expect(t, own, "ROLLBACK; SELECT (n, to_regclass('more')) FROM mine", "(1,)")
+}

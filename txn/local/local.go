@@ -1,0 +1,136 @@
+// Package local has the state of a session's local relations (catalog.Local), but for the rows of its tables: their definitions, the
+// positions of their sequences, and their statistics. A State is a value, so that a transaction or a savepoint can go back to one.
+package local
+
+import (
+	"maps"
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/raftlog"
+	"polyreme/service/statistics"
+	"polyreme/sqlfsm"
+)
+
+// State is immutable. nil is that of a session without local relations.
+type State struct {
+	relations  *catalog.Local
+	sequences  map[uint32]*Sequence
+	statistics map[uint32]*statistics.Local
+}
+
+// Sequence is the position of a sequence. States share it until DDL restarts the sequence, so that a rollback does not undo nextval.
+type Sequence struct {
+	Value  int64
+	Called bool
+}
+
+// Relations returns the definitions.
+func (s *State) Relations() *catalog.Local {
+	if s == nil {
+		return nil
+	}
+	return s.relations
+}
+
+// Statistics returns those of a table, or nil.
+func (s *State) Statistics(table uint32) *statistics.Local {
+	if s == nil {
+		return nil
+	}
+	return s.statistics[table]
+}
+
+// Sequence returns the position of a local sequence, and nil for any other OID.
+func (s *State) Sequence(oid uint32) *Sequence {
+	if s == nil {
+		return nil
+	}
+	return s.sequences[oid]
+}
+
+// Sequences returns the positions of all, in the order of their OIDs.
+func (s *State) Sequences() (all []catalog.SequenceRestart) {
+	for _, r := range s.Relations().Relations() {
+		if at := s.sequences[r.OID]; at != nil {
+			all = append(all, catalog.SequenceRestart{Sequence: r.OID, Value: at.Value, Called: at.Called})
+		}
+	}
+	return all
+}
+
+func (s *State) counter(oid uint32) (sqlfsm.Counter, func() string) {
+	r := s.relations.Relation(oid)
+	d := r.Sequence
+	return sqlfsm.Counter{Increment: d.Increment, Min: d.Min, Max: d.Max, Cycle: d.Cycle}, func() string { return r.Name }
+}
+
+// NextValue is nextval of a local sequence.
+func (s *State) NextValue(oid uint32) (value int64, err error) {
+	at := s.sequences[oid]
+	if counter, name := s.counter(oid); !at.Called {
+		value = at.Value
+	} else if value, err = counter.After(at.Value, name); err != nil {
+		return 0, err
+	}
+	*at = Sequence{value, true}
+	return value, nil
+}
+
+// SetValue is setval of a local sequence.
+func (s *State) SetValue(oid uint32, value int64, called bool) error {
+	counter, name := s.counter(oid)
+	if err := counter.Check(value, name); err != nil {
+		return err
+	}
+	*s.sequences[oid] = Sequence{value, called}
+	return nil
+}
+
+func (s *State) clone() *State {
+	next := &State{sequences: map[uint32]*Sequence{}, statistics: map[uint32]*statistics.Local{}}
+	if s != nil {
+		next.relations = s.relations
+		maps.Copy(next.sequences, s.sequences)
+		maps.Copy(next.statistics, s.statistics)
+	}
+	return next
+}
+
+// Define returns the state after DDL, which leaves some relations and restarts some sequences. A table loses its statistics when one of its columns
+// is dropped or gets another type.
+func (s *State) Define(relations *catalog.Local, restarts []catalog.SequenceRestart) *State {
+	next := s.clone()
+	next.relations = relations
+	maps.DeleteFunc(next.sequences, func(oid uint32, _ *Sequence) bool { return relations.Relation(oid) == nil })
+	maps.DeleteFunc(next.statistics, func(oid uint32, _ *statistics.Local) bool {
+		was, is := s.relations.Relation(oid), relations.Relation(oid)
+		return is == nil || !slices.EqualFunc(was.Columns, is.Columns[:len(was.Columns)], func(a, b *catalog.Column) bool {
+			return a.Type == b.Type && a.Collation == b.Collation && a.Dropped == b.Dropped
+		})
+	})
+	for _, r := range restarts {
+		next.sequences[r.Sequence] = &Sequence{r.Value, r.Called}
+	}
+	return next
+}
+
+// Analyzed returns the state in which a table has some statistics.
+func (s *State) Analyzed(table uint32, found *statistics.Local) *State {
+	next := s.clone()
+	next.statistics[table] = found
+	return next
+}
+
+// Show returns the operations after which system catalogs that show one state show another. The positions of sequences are left out.
+func Show(cat *catalog.Catalog, from, to *State) (operations []raftlog.Operation) {
+	for _, op := range cat.With(from.Relations()).LocalOperations(to.Relations()) {
+		operations = append(operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: op.SQL, Params: op.Params, Sets: op.Sets, Sequences: true})
+	}
+	for _, r := range to.Relations().Relations() {
+		if found := to.Statistics(r.OID); found != nil && found != from.Statistics(r.OID) {
+			operations = append(operations, found.Operations...)
+		}
+	}
+	return operations
+}
