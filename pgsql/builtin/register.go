@@ -3,6 +3,7 @@ package builtin
 import (
 	"fmt"
 	"slices"
+	"sync"
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -20,10 +21,8 @@ func Register(conn *sqlite.Conn, env *Env) error {
 	if err := registerCollations(conn); err != nil {
 		return err
 	}
-	for i := range t.scalars {
-		if err := registerScalar(conn, env, &t.scalars[i]); err != nil {
-			return fmt.Errorf("register function %s: %w", t.scalars[i].name, err)
-		}
+	if err := conn.CreateFunctions(scalarDeclarations(), func(i int) sqlite.Function { return t.scalars[i].function(env) }); err != nil {
+		return err
 	}
 	for i := range t.aggregates {
 		if err := registerAggregate(conn, env, &t.aggregates[i]); err != nil {
@@ -67,22 +66,35 @@ type caller struct {
 	run     Scalar
 	strict  bool
 	numeric bool
-	args    []types.Value // made at the first call: a connection calls few of its functions
+	args    []types.Value // of its last call
 }
 
 // argsKeptMax is the most arguments whose place a caller keeps for its next call.
 const argsKeptMax = 4
 
-func registerScalar(conn *sqlite.Conn, env *Env, s *scalarEntry) error {
-	flags := sqlite.Innocuous
-	if !s.volatile {
-		flags |= sqlite.DeterministicFunction
+// scalarDeclarations are those of the table's scalar functions, in their order.
+var scalarDeclarations = sync.OnceValue(func() (list []sqlite.Declaration) {
+	for _, s := range Builtins().scalars {
+		d := sqlite.Declaration{Name: s.name, Args: -1, Flags: sqlite.Innocuous}
+		if !s.volatile {
+			d.Flags |= sqlite.DeterministicFunction
+		}
+		if s.ofTwoIntegers() {
+			d.Args = 2
+		}
+		list = append(list, d)
 	}
-	if op := s.integer2; op != nil && s.strict {
-		return conn.CreateFunction(s.name, 2, flags, func(ctx *sqlite.Context, args *sqlite.Args) { callInteger2(ctx, args, op) })
+	return list
+})
+
+func (s *scalarEntry) ofTwoIntegers() bool { return s.integer2 != nil && s.strict }
+
+// function returns what SQLite calls on the connection of env.
+func (s *scalarEntry) function(env *Env) sqlite.Function {
+	if op := s.integer2; s.ofTwoIntegers() {
+		return func(ctx *sqlite.Context, args *sqlite.Args) { callInteger2(ctx, args, op) }
 	}
-	c := &caller{env: env, run: s.run, strict: s.strict, numeric: s.numeric}
-	return conn.CreateFunction(s.name, -1, flags, c.call)
+	return (&caller{env: env, run: s.run, strict: s.strict, numeric: s.numeric}).call
 }
 
 // callInteger2 is the call of a function of two integers.

@@ -1,7 +1,6 @@
 package builtin
 
 import (
-	"fmt"
 	"strconv"
 
 	"polyreme/pgsql/types"
@@ -10,30 +9,33 @@ import (
 
 // registerSets puts the table-valued functions on a connection.
 func registerSets(conn *sqlite.Conn, env *Env, sets []setEntry) error {
+	names := make([]string, len(sets))
 	for i := range sets {
-		s := &sets[i]
-		f := sqlite.TableFunction{Columns: s.columns}
-		for n := range s.args {
-			f.Args = append(f.Args, "a"+strconv.Itoa(n+1))
-		}
-		f.Rows = func(args []types.Value) (sqlite.RowIterator, error) {
-			if s.strict && anyNull(args) {
-				return &rowIterator{}, nil
-			}
-			rows, err := s.start(env, args)
-			if err != nil {
-				return nil, err
-			}
-			if own, ok := rows.(sqlite.Identified); ok {
-				return &identifiedRows{rowIterator{rows: rows}, own}, nil
-			}
-			return &rowIterator{rows: rows}, nil
-		}
-		if err := conn.CreateTableFunction(s.name, f); err != nil {
-			return fmt.Errorf("register table function %s: %w", s.name, err)
-		}
+		names[i] = sets[i].name
 	}
-	return nil
+	return conn.CreateTableFunctions(names, func(i int) sqlite.TableFunction { return sets[i].function(env) })
+}
+
+// function returns what SQLite calls on the connection of env.
+func (s *setEntry) function(env *Env) sqlite.TableFunction {
+	f := sqlite.TableFunction{Columns: s.columns}
+	for n := range s.args {
+		f.Args = append(f.Args, "a"+strconv.Itoa(n+1))
+	}
+	f.Rows = func(args []types.Value) (sqlite.RowIterator, error) {
+		if s.strict && anyNull(args) {
+			return &rowIterator{}, nil
+		}
+		rows, err := s.start(env, args)
+		if err != nil {
+			return nil, err
+		}
+		if own, ok := rows.(sqlite.Identified); ok {
+			return &identifiedRows{rowIterator{rows: rows}, own}, nil
+		}
+		return &rowIterator{rows: rows}, nil
+	}
+	return f
 }
 
 // rowIterator adapts Rows to SQLite; without rows it is empty.

@@ -213,13 +213,35 @@ func (a *Args) Values(into []types.Value) (size int, null bool) {
 // SQL of this connection. It replaces a function of the same name and number
 // of arguments, also a built-in. State of the connection is held by fn itself.
 func (c *Conn) CreateFunction(name string, nArgs int, flags FunctionFlags, fn Function) error {
-	f := &scalar{conn: c, fn: fn}
-	call := f.call
-	c.keep = append(c.keep, call)
-	return c.createFunction(name, nArgs, flags, functionPointers{scalar: funcPointer(call)})
+	return c.CreateFunctions([]Declaration{{name, nArgs, flags}}, func(int) Function { return fn })
 }
 
-type functionPointers struct{ scalar, step, final, value, inverse uintptr }
+// Declaration is what CreateFunction is told of a function.
+type Declaration struct {
+	Name  string
+	Args  int
+	Flags FunctionFlags
+}
+
+// CreateFunctions is CreateFunction for many, of which a connection calls few. build makes the function with a number at its first call.
+func (c *Conn) CreateFunctions(list []Declaration, build func(i int) Function) error {
+	built := make([]*scalar, len(list))
+	call := kept(c, func(tls *libc.TLS, p uintptr, argc int32, argv uintptr) {
+		i := int(lib.Xsqlite3_user_data(tls, p))
+		if built[i] == nil {
+			built[i] = &scalar{conn: c, fn: build(i)}
+		}
+		built[i].call(tls, p, argc, argv)
+	})
+	for i, d := range list {
+		if err := c.createFunction(d.Name, d.Args, d.Flags, functionPointers{data: uintptr(i), scalar: call}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+type functionPointers struct{ data, scalar, step, final, value, inverse uintptr }
 
 func (c *Conn) createFunction(name string, nArgs int, flags FunctionFlags, p functionPointers) error {
 	z, err := cString(name)
@@ -233,7 +255,7 @@ func (c *Conn) createFunction(name string, nArgs int, flags FunctionFlags, p fun
 	if p.value != 0 {
 		rc = lib.Xsqlite3_create_window_function(c.tls, c.db, z, int32(nArgs), enc, 0, p.step, p.final, p.value, p.inverse, 0)
 	} else {
-		rc = lib.Xsqlite3_create_function_v2(c.tls, c.db, z, int32(nArgs), enc, 0, p.scalar, p.step, p.final, 0)
+		rc = lib.Xsqlite3_create_function_v2(c.tls, c.db, z, int32(nArgs), enc, p.data, p.scalar, p.step, p.final, 0)
 	}
 	if rc != lib.SQLITE_OK {
 		return fmt.Errorf("create function %s: %w", name, c.fail(rc))

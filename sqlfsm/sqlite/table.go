@@ -41,10 +41,34 @@ type TableFunction struct {
 // CreateTableFunction makes f usable as name(args…) in FROM, also correlated:
 // arguments may be columns of tables to its left.
 func (c *Conn) CreateTableFunction(name string, f TableFunction) error {
-	m := &module{conn: c, columns: len(f.Columns), args: len(f.Args), estimate: f.EstimatedRows}
-	m.rows = f.Rows
-	m.schema = declaration(f.Columns, f.Args)
-	return m.register(name)
+	return c.CreateTableFunctions([]string{name}, func(int) TableFunction { return f })
+}
+
+// CreateTableFunctions is CreateTableFunction for many, of which a connection uses few. build makes the function with a number when
+// a statement first names it. Until then its module has no method but the one that finds that out.
+func (c *Conn) CreateTableFunctions(names []string, build func(i int) TableFunction) error {
+	size := unsafe.Sizeof(lib.Tsqlite3_module{})
+	modules := libc.Xcalloc(c.tls, libc.Tsize_t(len(names)), libc.Tsize_t(size)) // SQLite keeps pointers to these.
+	c.blocks = append(c.blocks, modules)
+	methodsOf := func(i uintptr) *lib.Tsqlite3_module { return at[lib.Tsqlite3_module](modules + i*size) }
+	first := kept(c, func(tls *libc.TLS, db, i uintptr, argc int32, argv, ppVTab, message uintptr) int32 {
+		f := build(int(i))
+		m := &module{conn: c, columns: len(f.Columns), args: len(f.Args), estimate: f.EstimatedRows, rows: f.Rows, schema: declaration(f.Columns, f.Args)}
+		*methodsOf(i) = m.methods()
+		return m.connect(tls, db, i, argc, argv, ppVTab, message)
+	})
+	for i, name := range names {
+		z, err := cString(name)
+		if err != nil {
+			return err
+		}
+		methodsOf(uintptr(i)).FxConnect = first
+		rc := lib.Xsqlite3_create_module_v2(c.tls, c.db, z, modules+uintptr(i)*size, uintptr(i), 0)
+		if libc.Xfree(c.tls, z); rc != lib.SQLITE_OK {
+			return fmt.Errorf("create table %s: %w", name, c.fail(rc))
+		}
+	}
+	return nil
 }
 
 func declaration(columns, hidden []string) string {
@@ -106,31 +130,13 @@ func (cu *cursor) close() {
 	cu.args = cu.args[:0]
 }
 
-// register creates the module. SQLite keeps a pointer to the method table, so
-// it is C memory, freed when the connection is closed.
-func (m *module) register(name string) error {
+func (m *module) methods() lib.Tsqlite3_module {
 	c := m.conn
-	methods := libc.Xcalloc(c.tls, 1, libc.Tsize_t(unsafe.Sizeof(lib.Tsqlite3_module{})))
-	c.blocks = append(c.blocks, methods)
-	connect, disconnect, best := m.connect, m.disconnect, m.bestIndex
-	open, closeCursor, filter, next := m.open, m.close, m.filter, m.next
-	eof, column, rowid := m.eof, m.column, m.rowid
-	c.keep = append(c.keep, connect, disconnect, best, open, closeCursor, filter, next, eof, column, rowid)
-	*at[lib.Tsqlite3_module](methods) = lib.Tsqlite3_module{
-		FxConnect: funcPointer(connect), FxDisconnect: funcPointer(disconnect),
-		FxBestIndex: funcPointer(best), FxOpen: funcPointer(open), FxClose: funcPointer(closeCursor),
-		FxFilter: funcPointer(filter), FxNext: funcPointer(next), FxEof: funcPointer(eof),
-		FxColumn: funcPointer(column), FxRowid: funcPointer(rowid),
+	return lib.Tsqlite3_module{
+		FxConnect: kept(c, m.connect), FxDisconnect: kept(c, m.disconnect), FxBestIndex: kept(c, m.bestIndex),
+		FxOpen: kept(c, m.open), FxClose: kept(c, m.close), FxFilter: kept(c, m.filter), FxNext: kept(c, m.next),
+		FxEof: kept(c, m.eof), FxColumn: kept(c, m.column), FxRowid: kept(c, m.rowid),
 	}
-	z, err := cString(name)
-	if err != nil {
-		return err
-	}
-	defer libc.Xfree(c.tls, z)
-	if rc := lib.Xsqlite3_create_module_v2(c.tls, c.db, z, methods, 0, 0); rc != lib.SQLITE_OK {
-		return fmt.Errorf("create table %s: %w", name, c.fail(rc))
-	}
-	return nil
 }
 
 // fail reports err through the virtual table's message.

@@ -26,7 +26,6 @@ func (c *schema) widen() {
 // for each new one, and later for each that a statement calls, among dozens.
 func (c *Conn) ExpectFunctions(n int) {
 	c.rehash(&at[lib.Tsqlite3](c.db).FaFunc, 1<<bits.Len(uint(n)))
-	c.keep = slices.Grow(c.keep, n)
 }
 
 // rehash gives h so many places. Its elements are one list, in which those of a place
