@@ -35,5 +35,6 @@ SELECT tableoid::regclass, a FROM h2 GROUP BY a ORDER BY a;
 SELECT tableoid::regclass, a FROM h2 WHERE a = 3 FOR UPDATE;
 EXPLAIN (COSTS OFF) SELECT tableoid FROM h2 WHERE o > 0;
 DELETE FROM h2 WHERE a = 3 RETURNING tableoid::regclass;
+SELECT n, am.tableoid FROM generate_series(403, 404) n LEFT JOIN pg_am am ON am.oid = n ORDER BY n;
 SET client_min_messages TO warning;
 DROP SCHEMA tr_tableoid CASCADE;

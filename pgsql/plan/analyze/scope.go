@@ -366,7 +366,7 @@ func (a *Analyzer) systemColumn(s *Scope, r *tree.Entry, name string, pos int) t
 	r.Access.Need(acl.Select, catalog.SystemColumnNum(name))
 	switch name {
 	case "tableoid":
-		if !r.Relation.Stored() || r.Relation.System {
+		if !r.Relation.Stored() {
 			return tree.TableOID(r, pos)
 		}
 		return tree.TableOIDVar(r, pos)
