@@ -11,6 +11,7 @@ type FunctionScan struct {
 	Routine *builtin.SetRoutine
 	Args    []expr.Eval
 	Slots   []expr.Slot // of its columns
+	Present expr.Slot   // is not NULL in any of its rows
 }
 
 type functionScan struct {
@@ -79,6 +80,7 @@ func (it *functionScan) next() bool {
 		}
 		it.r.Slots[slot] = v
 	}
+	it.r.Slots[it.Present] = types.IntValue(1)
 	it.r.Charge(rowWork + len(it.bytes))
 	return true
 }

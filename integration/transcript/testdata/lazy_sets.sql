@@ -78,5 +78,9 @@ BEGIN
   END LOOP;
 END $$;
 RESET timezone;
+-- A composite value is NULL as a whole where its function has ended before another.
+CREATE TYPE pair AS (a int, b text);
+CREATE FUNCTION pairs() RETURNS SETOF pair LANGUAGE sql AS $$ VALUES (1, 'a'), (NULL, NULL) $$;
+SELECT pairs(), to_json(pairs()), jsonb_each('{"a": 1}'), generate_series(1, 3);
 SET client_min_messages TO warning;
 DROP SCHEMA tr_lazy_sets CASCADE;

@@ -562,7 +562,7 @@ func srfRef(r *tree.Entry, rowType types.OID, first, n, pos int) tree.Expr {
 	if n == 1 && rowType == types.RecordOID {
 		return tree.NewVar(r, first, pos)
 	}
-	row := &tree.Row{Base: tree.Typed(rowType, -1, pos)}
+	row := &tree.Row{Base: tree.Typed(rowType, -1, pos), OfSet: true}
 	for i := range n {
 		row.Args = append(row.Args, tree.NewVar(r, first+i, pos))
 		row.Names = append(row.Names, r.Columns[first+i].Name)

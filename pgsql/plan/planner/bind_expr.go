@@ -460,12 +460,15 @@ func (p *planner) bindRow(x *tree.Row) *expr.Expr {
 	}
 	fields := p.bindAll(x.Args)
 	row := call("row_value", x.OID, append([]*expr.Expr{expr.Constant(types.BlobValue(header), types.ByteaOID)}, fields...)...)
-	if !x.Optional() {
+	present := p.presenceOf(x)
+	switch {
+	case present != nil:
+	case !x.Optional():
 		return row
-	}
-	present := expr.Node(expr.Coalesce, 0, fields...)
-	if x.Present != nil {
+	case x.Present != nil:
 		present = p.bind(x.Present)
+	default:
+		present = expr.Node(expr.Coalesce, 0, fields...)
 	}
 	return expr.Node(expr.Case, x.OID, expr.NullTest(present), expr.Null, row)
 }

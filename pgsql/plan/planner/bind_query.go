@@ -42,6 +42,8 @@ type binding struct {
 	table   *tableEntry // nil for other entries
 	// virtual has the virtual generated columns of a table below an outer join, by their places.
 	virtual map[int]*expr.Expr
+	// present has setCall.present of the functions of a select list, by their first columns.
+	present map[int]*expr.Expr
 }
 
 // level is a query that is being bound.

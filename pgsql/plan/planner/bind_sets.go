@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
 )
 
 // stagedSets are set-returning functions of a select list. Those of one stage run side by side, for each row of the stage before.
@@ -30,10 +31,32 @@ func (p *planner) bindSets(l *level, calls []int) (stages stagedSets) {
 			stages[stage].inSelectList = true
 		}
 		from, to := l.SetColumns(call)
-		p.addCall(stages[stage], l.Sets, call, from, to)
+		if p.addCall(stages[stage], l.Sets, call, from, to); len(l.SetStart) > 1 {
+			p.addPresence(stages[stage], l.Sets, from)
+		}
 		stageOf[call], l.boundSets = stage, append(l.boundSets, call)
 	}
 	return stages
+}
+
+// addPresence gives the last call of f a column that tells whether it has a row. The call's own columns begin at first.
+func (p *planner) addPresence(f *functions, sets *tree.Entry, first int) {
+	c, b := &f.calls[len(f.calls)-1], p.entries[sets]
+	if c.present = p.newSlot(); b.present == nil {
+		b.present = map[int]*expr.Expr{}
+	}
+	b.present[first] = expr.ColumnAt(c.present, types.Int8OID)
+	f.sets(c.present)
+}
+
+// presenceOf returns that column for the composite value of a set-returning function in a select list, or nil.
+func (p *planner) presenceOf(x *tree.Row) *expr.Expr {
+	if !x.OfSet || len(x.Args) == 0 {
+		return nil
+	} else if v, ok := x.Args[0].(*tree.Var); ok && p.entries[v.Entry] != nil {
+		return p.entries[v.Entry].present[v.Col]
+	}
+	return nil
 }
 
 // over returns the rows that the functions make of some others.

@@ -74,6 +74,7 @@ type setCall struct {
 	routine *builtin.SetRoutine
 	args    []*expr.Expr
 	slots   []expr.Slot
+	present expr.Slot // is NULL once it has ended before the others; or Discard
 	// For EXPLAIN: what is printed as the call, and its function. Either may be nil.
 	written *expr.Expr
 	fn      *builtin.Function
@@ -146,7 +147,7 @@ func (f *functions) plan(p *planner, req request) *path {
 	t.build = func(need expr.Slots) *step {
 		s, node := p.newStep("Function Scan", t), &exec.RowsFrom{Ordinality: f.ordinality}
 		for _, c := range f.calls {
-			node.Inputs, node.Slots = append(node.Inputs, f.buildCall(s, &c, need)), append(node.Slots, c.slots)
+			node.Inputs, node.Slots = append(node.Inputs, f.buildCall(s, &c, need)), append(node.Slots, append(slices.Clip(c.slots), c.present))
 		}
 		if s.node = node; len(f.calls) == 1 && !need.Has(f.ordinality) {
 			s.node = node.Inputs[0]
@@ -166,7 +167,7 @@ func (f *functions) buildCall(s *step, c *setCall, need expr.Slots) exec.Node {
 			slots[i] = slot
 		}
 	}
-	scan := &exec.FunctionScan{Routine: c.routine, Args: s.evals(c.args), Slots: slots}
+	scan := &exec.FunctionScan{Routine: c.routine, Args: s.evals(c.args), Slots: slots, Present: c.present}
 	if f.inSelectList {
 		scan.Routine = c.routine.InSelectList()
 	}

@@ -258,6 +258,7 @@ type Row struct {
 	Entry   *Entry // that relation, nil for a join
 	Present Expr   // of a relation's row: NULL where an outer join found none; or nil
 	Column  Expr   // has the row as a value already; or nil
+	OfSet   bool   // it is the value of a set-returning function in a select list, and NULL where that has ended before others
 	Untyped []bool // of ROW(…): which of Args are text only for want of a type
 }
 
