@@ -27,7 +27,7 @@ const localVersions = 1 << 62
 
 var lastLocalVersion atomic.Uint64
 
-// IsLocalVersion tells whether a version is that of a local relation, or of its row type.
+// IsLocalVersion tells whether a version is that of a local relation, of its row type, or of a schema that only its session knows.
 func IsLocalVersion(version uint64) bool { return version >= localVersions }
 
 // IsLocal tells whether the relation, which may be nil, is a local one.
@@ -214,6 +214,9 @@ func (e *Edit) nextLocal(schema *Schema) *Local {
 	next := &Local{schema: schema, relations: map[uint32]*Relation{}}
 	if l := e.base.local; l != nil {
 		maps.Copy(next.relations, l.relations)
+	}
+	if e.base.schemas[schema.OID] == nil {
+		schema.Version = localVersions // The log may never reach the version that the Edit has given it.
 	}
 	for oid, r := range e.relations { // in any order: it makes a map
 		if delete(next.relations, oid); r != nil {
