@@ -39,6 +39,58 @@ func TestLongBlocksAreNotReplayed(t *testing.T) {
 	sqltest.Expect(t, block, "COMMIT; SELECT (count(*), sum(n), (SELECT count(*) FROM line)) FROM item", "(1400,600,400)")
 }
 
+// A block that changes or locks rows which others have just updated reads these rows anew, and nothing else.
+func TestUpdatedRowsAreReadAnew(t *testing.T) {
+	c := sqltest.Start(t, 2)
+	block, other := c.Nodes[1].Connect(), c.Nodes[0].Connect()
+	sqltest.Expect(t, other, `CREATE TABLE account (id int PRIMARY KEY, name text UNIQUE, batch int, n int); CREATE INDEX ON account (batch);
+		INSERT INTO account SELECT i, 'name' || i, i, 0 FROM generate_series(0, 999) i; ANALYZE account`, "")
+	sqltest.Expect(t, block, "BEGIN", "")
+	const rounds = 200
+	for i := range rounds {
+		for n, sql := range []string{
+			"UPDATE account SET n = n + 1 WHERE id = %d RETURNING n",
+			"UPDATE account SET n = n + 1 WHERE name = 'name%d' AND n = 10 RETURNING n",
+			"UPDATE account SET n = n + 1 WHERE batch = %d RETURNING n",
+			"SELECT n + 1 FROM account WHERE id = %d FOR UPDATE",
+			"SELECT n + 1 FROM account WHERE batch = %d FOR SHARE",
+		} {
+			sqltest.Expect(t, other, fmt.Sprintf("UPDATE account SET n = 10 WHERE id = %d", 5*i+n), "")
+			sqltest.Expect(t, block, fmt.Sprintf(sql, 5*i+n), "11")
+		}
+	}
+	if replayed := c.Nodes[1].Sessions.Traffic.Replayed.Load(); replayed > rounds {
+		t.Errorf("%d changes were written again in %d rounds", replayed, rounds)
+	}
+	sqltest.Expect(t, block, "COMMIT; SELECT sum(n) FROM account", "10600")
+}
+
+// A row that has been read anew is newer than the rest of its workspace. Later statements must not go by the old rest.
+func TestRowsReadAnewMeetTheirChildren(t *testing.T) {
+	c := sqltest.Start(t, 2)
+	block, other := c.Nodes[1].Connect(), c.Nodes[0].Connect()
+	sqltest.Expect(t, other, `CREATE TABLE ballast (n int); CREATE TABLE parent (id int PRIMARY KEY, code text UNIQUE, n int);
+		CREATE TABLE child (id int REFERENCES parent ON UPDATE CASCADE ON DELETE CASCADE, code text REFERENCES parent (code) ON UPDATE SET NULL)`, "")
+	for _, first := range []string{"SELECT n FROM parent WHERE id = 1 FOR UPDATE", "UPDATE parent SET n = n WHERE id = 1 RETURNING n"} {
+		for _, then := range []struct{ sql, want string }{
+			{"UPDATE parent SET id = 2 WHERE id = 1", "(2,a,1) (2,a)"},
+			{"UPDATE parent SET code = 'b' WHERE id = 1", "(1,b,1) (1,)"},
+			{"DELETE FROM parent WHERE id = 1", ""},
+			{"INSERT INTO parent VALUES (1) ON CONFLICT (id) DO UPDATE SET id = 3, n = parent.n + 1", "(3,a,2) (3,a)"},
+			{"ROLLBACK TO s; UPDATE parent SET n = n + 1 WHERE id = 1", "(1,a,2) (1,a)"},
+		} {
+			sqltest.Expect(t, other, "DELETE FROM parent; INSERT INTO parent VALUES (1, 'a', 0)", "")
+			sqltest.Expect(t, block, "BEGIN; INSERT INTO ballast SELECT generate_series(1, 100); SAVEPOINT s", "")
+			sqltest.Expect(t, other, "INSERT INTO child VALUES (1, 'a'); UPDATE parent SET n = 1", "")
+			sqltest.Expect(t, block, first, "1")
+			sqltest.Expect(t, block, then.sql, "")
+			const both = "SELECT concat_ws(' ', (SELECT p::text FROM parent p), (SELECT c::text FROM child c))"
+			sqltest.Expect(t, block, both, then.want)
+			sqltest.Expect(t, block, "COMMIT; "+both, then.want)
+		}
+	}
+}
+
 // A block sees its own changes and all that others have committed. The reference is a copy of each table, to which both sides'
 // statements are committed at once.
 func TestLongBlocksSeeOthers(t *testing.T) {

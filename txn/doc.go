@@ -10,8 +10,9 @@
 //
 // By the executor (modify.go). The transaction has a workspace: a private, writable view of one state of the database.
 // The write's query finds its rows there, and asks the leader for their locks, many in one message (locker.go). Mostly the answer
-// is that nobody has touched them since that state. Otherwise, after any wait, the transaction moves: it puts its own row
-// changes on the newest state (replay.go). The query stays on the old state, and computes only the changed rows again. That is
+// is that nobody has touched them since that state. Otherwise, after any wait, the workspace gets the newest versions of
+// these rows (renew.go). Where keys have changed, the transaction moves: it puts its own row changes on the newest state (replay.go).
+// The query stays on the old state, and computes only the changed rows again. That is
 // PostgreSQL's READ COMMITTED (manual, 13.2.1). A transaction that keeps one snapshot does not move, and fails if the rows have changed.
 // The host fires the triggers and follows the foreign keys. It holds the changed rows back until they are many or a statement
 // could see them (unwritten.go). Then SQLite stores them in the workspace, and the transaction asks for the locks of their new keys

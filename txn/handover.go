@@ -94,7 +94,7 @@ func (t *Transaction) assume(st *script.Step) error {
 		return nil
 	}
 	t.equipLog(st)
-	fits, err := t.space.Assume(catalog.TablePhysical(from.Row.Relation), from.Row.Row, []byte(from.Values))
+	fits, _, err := t.space.Assume(catalog.TablePhysical(from.Row.Relation), from.Row.Row, []byte(from.Values))
 	if err != nil {
 		return t.workspaceFailed(t.Running(), err)
 	} else if !fits {

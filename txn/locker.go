@@ -13,6 +13,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/txn/overlay"
 	"polyreme/txn/plans"
+	"polyreme/txn/resultset"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
@@ -20,8 +21,8 @@ import (
 // The locks of the rows that a query finds
 //
 // The executor's LockRows asks for them, for FOR UPDATE and its kin and for the rows that a write is about to change. The query keeps the
-// workspace that it began in. If others have changed its rows since that state, a transaction at READ COMMITTED moves to the newest, and
-// the query computes these rows again from their newest versions, as in PostgreSQL. A transaction that keeps one state fails.
+// workspace that it began in. If others have changed its rows since that state, a transaction at READ COMMITTED reads these rows anew (renew.go), and
+// the query computes them again from their newest versions, as in PostgreSQL. A transaction that keeps one state fails.
 
 // prepareLocks comes before a statement that locks rows takes its state. The writers of tables that it reads FOR KEY SHARE have to ask for
 // the locks of their rows from now on. Those of foreign keys need not: who may take a key away that others refer to never goes straight
@@ -67,8 +68,9 @@ type locking struct {
 	*locker
 	*exec.Batch
 	ctx    context.Context
-	back   func() // to the query (Client.aside)
-	before int    // how many locks the transaction had
+	query  *resultset.Query // that calls
+	back   func()           // to the query (Client.aside)
+	before int              // how many locks the transaction had
 
 	rows  []rowlocks.Row // of all candidates, as they were found
 	spans [][2]int       // of each candidate among them
@@ -76,14 +78,18 @@ type locking struct {
 	own   []bool         // the transaction may have changed it since; nil for none
 	asked []rowlocks.Row // whose locks it has asked for last
 	last  tableOfRows
-	trail *rowlocks.Trail // nil while the query reads just the workspace that the transaction stands on
+	trail *rowlocks.Trail // nil while the query reads just the workspace that the transaction stands on, and that is current
+
+	outdated bool // the leader has refused its last request, since a row has left its place
+	renewed  bool // the workspace has the rows at least as new as the query's view
 }
 
 // Lock implements exec.Locker.
 func (l *locker) Lock(b *exec.Batch) error {
 	t := l.tx
 	ctx := t.Running()
-	k := &locking{locker: l, Batch: b, ctx: ctx, back: t.aside(), before: len(t.locks.Items())}
+	k := &locking{locker: l, Batch: b, ctx: ctx, query: t.stepping, before: len(t.locks.Items())}
+	k.back = t.aside()
 	defer func() { k.back() }()
 	if err := cmp.Or(t.makeRoom(), t.enter(ctx)); err != nil {
 		return err
@@ -107,6 +113,14 @@ func (l *locker) Lock(b *exec.Batch) error {
 			return err
 		} else if !stale || t.oneSnapshot() {
 			return k.finish(chosen, skips, stale)
+		}
+		switch outcome, err := k.renewLocked(chosen); {
+		case err != nil:
+			return err
+		case outcome == rowlocks.SomeRenewed && skips: // Other candidates may have to take their places.
+			continue
+		case outcome != rowlocks.NotRenewable:
+			return k.finish(chosen, skips, false)
 		}
 		if t.locks.Ranges() > 0 {
 			k.moves++
@@ -184,24 +198,39 @@ func (k *locking) isShared(in overlay.View, row rowlocks.Row) bool {
 }
 
 // follow finds the rows in the workspace that the transaction stands on, and gives up the locks of the places that they have left.
-// The transaction moves first if its workspace is older than the query's view, and has other versions of these rows.
 func (k *locking) follow() error {
 	t := k.tx
 	if t.space == k.space && k.found.Newer == nil {
 		return nil
-	} else if k.trail == nil {
-		k.trail = rowlocks.NewTrail(t.node.Store, k.found, k.rows, k.portal.byKey.began(k.portal))
 	}
-	lacks, err := k.trail.LackedBy(k.portal.Plan.Catalog, t.space.Workspace)
-	if err == nil && lacks {
-		err = cmp.Or(t.moveAmid(k.ctx), k.checkTables())
-	}
-	if err != nil {
+	k.beginTrail()
+	if err := k.reachView(); err != nil {
 		return err
 	}
 	k.trail.Follow(t.space.Workspace)
 	k.trail.DropLeft(t.locks, k.before)
 	return nil
+}
+
+func (k *locking) beginTrail() {
+	if k.trail == nil {
+		k.trail = rowlocks.NewTrail(k.tx.node.Store, k.found, k.rows, k.portal.byKey.began(k.portal))
+	}
+}
+
+// reachView sees to it that the workspace has no older versions of the rows than the query's view.
+func (k *locking) reachView() error {
+	if k.renewed {
+		return nil
+	}
+	lacks, err := k.trail.LackedBy(k.portal.Plan.Catalog, k.tx.space.Workspace)
+	if err != nil || !lacks {
+		return err
+	}
+	if done, err := k.renewFound(); done || err != nil {
+		return err
+	}
+	return cmp.Or(k.tx.moveAmid(k.ctx), k.checkTables())
 }
 
 // sharedRows appends those rows of a candidate that need locks, where they are now.
@@ -299,7 +328,8 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 	if err := t.reachIndex(k.ctx, k.needed); err != nil {
 		return false, err
 	}
-	return g.Outcome == locks.Outdated || t.space.Index < k.needed && t.node.Store.Changed(p.Touches, t.space.Index), nil
+	k.outdated = g.Outcome == locks.Outdated
+	return k.outdated || t.space.Index < k.needed && t.node.Store.Changed(p.Touches, t.space.Index), nil
 }
 
 // revise has the query compute the pending candidates again whose rows are not as it has found them. It drops those that the

@@ -17,6 +17,10 @@ const (
 	moveCostPerRow = 2
 )
 
+func (t *Transaction) costOfMove() float64 {
+	return moveCost + moveCostPerRow*float64(int64(t.changed.Count())+t.localRows)
+}
+
 // viewFor is stateFor for a statement whose query can read a view in the place of a move. The caller must call dropView in the end.
 func (t *Transaction) viewFor(ctx context.Context, p *Portal) error {
 	stale, err := t.staleFor(ctx, p.Plan)
@@ -43,7 +47,7 @@ func (t *Transaction) layOver(ctx context.Context, p *Portal) error {
 		return nil
 	}
 	query, err := t.planned(ctx, p, t.space.Conn)
-	if err != nil || query.Cost > moveCost+moveCostPerRow*float64(int64(t.changed.Count())+t.localRows) {
+	if err != nil || query.Cost > t.costOfMove() {
 		return err
 	}
 	newest, err := t.node.Store.Reader(ctx)

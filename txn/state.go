@@ -79,6 +79,9 @@ func (t *Transaction) behind(ctx context.Context, p *plans.Plan) (bool, error) {
 // statement touches.
 func (t *Transaction) outdated(ctx context.Context, g locks.Grant, p *plans.Plan) (bool, error) {
 	index := t.lastHeld(g)
+	if p.Rekeys && !t.oneSnapshot() { // It may have had the locks since it renewed its rows, and has to know all that refer to them.
+		index = max(index, t.index)
+	}
 	if index <= t.space.Index {
 		return false, nil
 	}

@@ -29,6 +29,8 @@ type followed struct {
 	place int64 // now (sqlfsm.Workspace.PlaceOf)
 	own   bool  // only the transaction sees it, under a number that changes with the state
 	gone  bool
+	// overwritten tells that the view where the trail began has got a newer version of it (Renew).
+	overwritten bool
 }
 
 // NewTrail begins with rows of a view. What has become of them up to the entry since does not count.
@@ -127,7 +129,7 @@ func (t *Trail) Newest(i int, cat *catalog.Catalog, now *sqlfsm.Workspace) (v ex
 	if c.own { // the query knows it by its first number
 		v.RowID = c.Key.Row
 	}
-	same := slices.EqualFunc(was, v.Values, types.Value.Identical) || c.Mode == locks.ForKeyShare && sameKeys(cat.RelationByOID(c.Key.Relation), was, v.Values)
+	same := !c.overwritten && slices.EqualFunc(was, v.Values, types.Value.Identical) || c.Mode == locks.ForKeyShare && sameKeys(cat.RelationByOID(c.Key.Relation), was, v.Values)
 	return v, !same || v.Values == nil, t.began.Workspace.Err(err)
 }
 

@@ -1,0 +1,114 @@
+package txn
+
+import (
+	"slices"
+
+	"polyreme/locks"
+	"polyreme/pgsql/effect"
+	"polyreme/sqlfsm"
+	"polyreme/txn/resultset"
+	"polyreme/txn/rowlocks"
+	"polyreme/txn/script"
+)
+
+// Reading a row anew
+//
+// At READ COMMITTED a statement may lock a row that others have updated since the state of the workspace. The workspace then gets the newer
+// version of just that row, which costs the same however much the transaction has done. That is no step of the script, since every later state has
+// that version too. All other rows of the workspace stay as old as they were, so later statements still read a view, or go by their own locks.
+//
+// Where that is not enough the transaction moves: see mayRenew, and rowlocks.Trail.Renew.
+
+// renewCostPerRow is in the units of moveCost.
+const renewCostPerRow = 3
+
+// renewFound gives the workspace the rows of all candidates as the query's view has them. It tells whether that could be done.
+func (k *locking) renewFound() (done bool, err error) {
+	rows := k.rowsOfOthers(0, len(k.rows))
+	mayBeNewer := func(i int) bool { return k.tx.locks.Covers(locks.Item{Key: k.rows[i].Key, Mode: locks.ForShare}) }
+	if !k.mayRenew(rows) || slices.ContainsFunc(rows, mayBeNewer) {
+		return false, nil
+	}
+	outcome, err := k.renew(rows, k.found.Newer)
+	return outcome != rowlocks.NotRenewable, err
+}
+
+// renewLocked gives the workspace the newest versions of the rows of some candidates, which have their locks.
+func (k *locking) renewLocked(chosen []int) (rowlocks.Renewal, error) {
+	var rows []int
+	for _, c := range chosen {
+		rows = append(rows, k.rowsOfOthers(k.spans[c][0], k.spans[c][1])...)
+	}
+	if k.outdated || !k.mayRenew(rows) {
+		return rowlocks.NotRenewable, nil
+	}
+	newest, err := k.tx.node.Store.Reader(k.ctx)
+	if err != nil {
+		return rowlocks.NotRenewable, err
+	}
+	defer newest.Release()
+	k.beginTrail()
+	return k.renew(rows, newest)
+}
+
+func (k *locking) renew(rows []int, from *sqlfsm.Reader) (rowlocks.Renewal, error) {
+	t := k.tx
+	if from == nil || from.Schema != t.space.Schema {
+		return rowlocks.NotRenewable, nil
+	}
+	t.equipLog(t.step(k.portal, script.Check))
+	outcome, err := k.trail.Renew(rows, from, t.space.Workspace)
+	if k.renewed = true; err == nil || dependsOnData(err) { // The row may violate a constraint that is NOT VALID.
+		return outcome, nil
+	}
+	return outcome, t.workspaceFailed(k.ctx, err)
+}
+
+// rowsOfOthers returns the numbers of those rows in a range of which others may have a newer version. The transaction's
+// workspace has the last word about the rows that it has changed or inherited.
+func (k *locking) rowsOfOthers(from, to int) (rows []int) {
+	t := k.tx
+	for i := from; i < to; i++ {
+		key := k.rows[i].Key
+		if k.trail != nil {
+			now, _ := k.trail.Now(i, t.space.Workspace)
+			key = now.Key
+		}
+		inherited := slices.ContainsFunc(t.hot.unconfirmed, func(from *script.Inheritance) bool { return from.Row == key })
+		if k.isShared(k.found, k.rows[i]) && !inherited && !t.changed.Has(sqlfsm.RowID{Relation: key.Relation, Row: key.Row}) {
+			rows = append(rows, i)
+		}
+	}
+	return rows
+}
+
+// mayRenew tells whether newer versions of some rows are all that the statement needs, and are cheaper than a move.
+func (k *locking) mayRenew(rows []int) bool {
+	t, p := k.tx, k.portal.Plan
+	if t.oneSnapshot() || t.changesSchema() || !t.changed.Complete() || p.Rival || t.locks.Ranges() > 0 || renewCostPerRow*float64(len(rows)) > t.costOfMove() {
+		return false
+	}
+	for _, row := range k.rows {
+		table := row.Key.Relation
+		takesKeys := row.Changes && row.Mode == locks.ForUpdate // It has to know all rows that refer to these.
+		wouldSee := func(q *resultset.Query) bool { return k.wouldSee(q, table) }
+		if takesKeys || k.tableOf(row).relation.System || t.locks.Covers(locks.OnAllRows(table, row.Mode)) || slices.ContainsFunc(t.space.open, wouldSee) {
+			return false
+		}
+	}
+	return true
+}
+
+// wouldSee tells whether a query of the workspace might show a row of a table after that has been renewed. One with a view does not read
+// such rows in the workspace. Nor does the statement's own query come to a row again that it has found by its key, and names only once.
+func (k *locking) wouldSee(q *resultset.Query, table uint32) bool {
+	if e := q.Execution(); e != nil && e.View.Newer != nil {
+		return false
+	}
+	p := k.portal.Plan
+	if q != k.query {
+		return q.MayRead(table)
+	}
+	byKey := k.portal.byKey != nil || p.Bounded && len(p.Accesses) == 1
+	return !byKey || p.Effects.Has(effect.Calls|effect.ReadsByCalls)
+}

@@ -1,0 +1,60 @@
+package rowlocks
+
+import (
+	"polyreme/pgsql/catalog"
+	"polyreme/sqlfsm"
+)
+
+// Renewal is the outcome of Trail.Renew.
+type Renewal uint8
+
+// The outcomes.
+const (
+	AllCurrent   Renewal = iota // the workspace had the rows already
+	SomeRenewed                 // it has them now
+	NotRenewable                // only a newer state can give it one of them
+)
+
+// Renew gives a workspace the versions that some rows of the trail have in a newer snapshot. That is not possible for a row which the
+// workspace lacks, which has been deleted or has left its place, or which has got another unique key or parent (sqlfsm.Workspace.Assume).
+func (t *Trail) Renew(rows []int, from *sqlfsm.Reader, w *sqlfsm.Workspace) (outcome Renewal, err error) {
+	if !t.inPlace(rows, from, w) {
+		return NotRenewable, nil
+	}
+	for _, i := range rows {
+		c := &t.rows[i]
+		table := catalog.TablePhysical(c.Key.Relation)
+		image, err := sqlfsm.RowImage(from.Conn, table, c.place)
+		if image == nil {
+			return NotRenewable, from.Err(err)
+		}
+		fits, differed, err := w.Assume(table, c.place, image)
+		if !fits {
+			return NotRenewable, err
+		} else if differed {
+			outcome, c.overwritten = SomeRenewed, c.overwritten || t.began.Newer == nil && t.began.Workspace == w
+		}
+	}
+	return outcome, nil
+}
+
+// inPlace tells whether some rows have the same rowids in a workspace and in a snapshot as the trail knows.
+func (t *Trail) inPlace(rows []int, in *sqlfsm.Reader, w *sqlfsm.Workspace) bool {
+	places := map[uint32][]int64{}
+	for _, i := range rows {
+		c := &t.rows[i]
+		if c.gone || w.Numbers(c.Key.Relation, c.place) {
+			return false
+		}
+		places[c.Key.Relation] = append(places[c.Key.Relation], c.place)
+	}
+	for table, known := range places { // in any order: one row is enough
+		now := t.store.Follow(table, known, t.index, in.Index)
+		for _, place := range known {
+			if at, there := now[place]; !there || at != place {
+				return false
+			}
+		}
+	}
+	return true
+}
