@@ -42,10 +42,10 @@ var order = strings.Fields(`
 	pgsql/plan/explain pgsql/plan/planner pgsql/plan
 	sqlfsm/replay pgsql/plpgsql archive/restore
 
-	service/sequence
+	service/sequence service/statistics
 	txn/plans txn/overlay txn/resultset txn/local txn/script txn/rowlocks txn/staging
 	service/advisorylock service/notify service/oid service/xactid
-	service/cumulative service/statistics service/querystats service/backfill service/sweep service/diskspace
+	service/cumulative service/querystats service/backfill service/sweep service/diskspace
 	txn
 
 	cluster service/database service/archiver
