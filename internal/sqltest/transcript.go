@@ -42,7 +42,7 @@ var (
 	// processID is how psql names who sent a notification.
 	processID = regexp.MustCompile(`server process with PID \d+\.`)
 	// temporarySchema is the schema of a session's temporary relations.
-	temporarySchema = regexp.MustCompile(`\bpg_temp_\d\b`)
+	temporarySchema = regexp.MustCompile(`\bpg_temp_\d+\b`)
 )
 
 // psql is a script under way.

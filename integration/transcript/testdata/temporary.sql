@@ -29,12 +29,15 @@ create temp table t (id serial primary key, a int unique, b text default 'x' che
 create local temporary view v as select id, a from t;
 create temporary sequence s start 5;
 create index on t (b);
+-- The width of the schema's name must not matter, since its number is arbitrary.
+\pset format unaligned
 \d t
 \d v
 \d s
 \di
 \dt
 \dv
+\pset format aligned
 select relname, relkind, relpersistence, relnamespace = pg_my_temp_schema() as mine
 from pg_class where relnamespace = pg_my_temp_schema() order by relname;
 select pg_is_other_temp_schema(pg_my_temp_schema());
@@ -88,7 +91,9 @@ table made_too;
 create table pg_temp.made_three as select 1 as one;
 table made_three;
 create temp table copied (like kept including all);
+\pset format unaligned
 \d copied
+\pset format aligned
 
 -- foreign keys
 create temp table wrong (a int references kept);
