@@ -38,14 +38,9 @@ type TableFunction struct {
 	Rows func(args []types.Value) (RowIterator, error)
 }
 
-// CreateTableFunction makes f usable as name(args…) in FROM, also correlated:
-// arguments may be columns of tables to its left.
-func (c *Conn) CreateTableFunction(name string, f TableFunction) error {
-	return c.CreateTableFunctions([]string{name}, func(int) TableFunction { return f })
-}
-
-// CreateTableFunctions is CreateTableFunction for many, of which a connection uses few. build makes the function with a number when
-// a statement first names it. Until then its module has no method but the one that finds that out.
+// CreateTableFunctions makes functions usable as name(args…) in FROM, where arguments may be columns of tables to the left. A connection
+// uses few of them, so build makes the function with a number when a statement first names it. Until then its module has no method but
+// the one that finds that out.
 func (c *Conn) CreateTableFunctions(names []string, build func(i int) TableFunction) error {
 	size := unsafe.Sizeof(lib.Tsqlite3_module{})
 	modules := libc.Xcalloc(c.tls, libc.Tsize_t(len(names)), libc.Tsize_t(size)) // SQLite keeps pointers to these.

@@ -22,7 +22,7 @@ func (s *series) Close()                 {}
 
 func registerSeries(t testing.TB, c *Conn) {
 	t.Helper()
-	must(t, c.CreateTableFunction("generate_series", TableFunction{
+	must(t, createTableFunction(c, "generate_series", TableFunction{
 		Columns: []string{"value"},
 		Args:    []string{"start", "stop", "step"},
 		Rows: func(args []types.Value) (RowIterator, error) {
@@ -55,7 +55,7 @@ func (l *list) Close()                   {}
 
 func registerSplit(t testing.TB, c *Conn) {
 	t.Helper()
-	must(t, c.CreateTableFunction("split", TableFunction{
+	must(t, createTableFunction(c, "split", TableFunction{
 		Columns: []string{"part", "size"},
 		Args:    []string{"text", "sep"},
 		Rows: func(args []types.Value) (RowIterator, error) {
@@ -103,7 +103,7 @@ func TestTableFunction(t *testing.T) {
 
 func TestTableFunctionPanic(t *testing.T) {
 	c := openTemp(t)
-	must(t, c.CreateTableFunction("bad", TableFunction{
+	must(t, createTableFunction(c, "bad", TableFunction{
 		Columns: []string{"a"},
 		Rows:    func([]types.Value) (RowIterator, error) { panic("bad rows") },
 	}))
@@ -111,4 +111,8 @@ func TestTableFunctionPanic(t *testing.T) {
 		t.Error(err)
 	}
 	wantRows(t, c, "1", "SELECT 1")
+}
+
+func createTableFunction(c *Conn, name string, f TableFunction) error {
+	return c.CreateTableFunctions([]string{name}, func(int) TableFunction { return f })
 }
