@@ -61,6 +61,7 @@ type Client struct {
 	lastOwner uint64
 	gates     gateList // as the leader has told them last
 	closed    map[gate]struct{}
+	opened    openings
 	standing  raftlog.Index // the newest gateList.standing
 	informed  bool          // a leader has told this run of the node about the gates
 	recalls   uint64        // how often a leader has asked for all locks
@@ -72,7 +73,7 @@ type Client struct {
 func NewClient(peers Peers) *Client {
 	return &Client{
 		peers: peers, run: peers.ID() + "/" + strconv.FormatInt(time.Now().UnixNano(), 36),
-		holders: map[uint64]*Holder{}, closed: map[gate]struct{}{},
+		holders: map[uint64]*Holder{}, closed: map[gate]struct{}{}, opened: newOpenings(),
 	}
 }
 
@@ -325,20 +326,32 @@ func (c *Client) followGates(list *gateList) ([]byte, error) {
 		return nil, errNoLeader
 	}
 	if c.followStanding(list); list.term > c.gates.term || list.run != c.gates.run || list.number > c.gates.number {
-		c.gates = *list
-		if !list.recall { // which gates are needed is not known before a recall has ended
-			c.informed = true
-			clear(c.closed)
-		}
-		for _, g := range list.closed {
-			c.closed[g] = struct{}{}
-		}
+		c.setGates(list)
 	}
 	if list.recall {
 		c.recalls++
 		return c.handIn(func(Item) bool { return true }), nil
 	}
 	return c.handIn(passedOneOf(list.closed[:list.fresh])), nil
+}
+
+// setGates takes a list that is newer than the last. The mutex is held.
+func (c *Client) setGates(list *gateList) {
+	if list.run != c.gates.run || list.term != c.gates.term || list.number != c.gates.number+1 || c.gates.recall {
+		c.opened.others = max(c.opened.others, list.opened) // Gates may have closed and opened without this node.
+	}
+	closed := make(map[gate]struct{}, len(list.closed))
+	for _, g := range list.closed {
+		closed[g] = struct{}{}
+	}
+	for g := range c.closed { // in any order: all get the same entry
+		if list.recall { // which gates are needed is not known before a recall has ended
+			closed[g] = struct{}{}
+		} else if _, stays := closed[g]; !stays {
+			c.opened.note(g, list.opened)
+		}
+	}
+	c.gates, c.closed, c.informed = *list, closed, c.informed || !list.recall
 }
 
 // passedOneOf returns a test for the weak locks of some gates.

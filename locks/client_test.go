@@ -175,6 +175,46 @@ func TestFastPath(t *testing.T) {
 	}
 }
 
+// TestGatesOpenApart: a gate that opens asks for a newer state only of those who pass it afterwards. A long transaction would
+// otherwise move whenever any gate of its database opens.
+func TestGatesOpenApart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, _, b, c := newWorld(t)
+		long, ddl, writes := b.NewHolder(1), c.NewHolder(2), OnTable(1, RowExclusive)
+		expect(t, "the DDL", request(t, ddl, Block, OnTable(1, Share)), Granted)
+		ddl.Release(3)
+		expect(t, "at the closed gate", request(t, long, Block, writes, OnRow(2, 1, ForUpdate)), Granted)
+		w.with(func() { w.applied = 9 })
+		time.Sleep(lingerTime + 2*tick)
+		for _, it := range []Item{writes, OnTable(2, RowExclusive), OnRow(2, 2, ForUpdate)} {
+			if g := expect(t, "later", request(t, long, Block, it), Granted); g.AsNewAs() != 0 {
+				t.Errorf("%v needs entry %d, want none", it, g.AsNewAs())
+			}
+		}
+		if g, ok := b.NewHolder(3).Try([]Item{writes}); !ok || g.AsNewAs() != 9 {
+			t.Errorf("a newcomer passes %v, needs entry %d", ok, g.AsNewAs())
+		}
+	})
+}
+
+// TestMissedGates: a node that was silent while a gate closed and opened again asks for a state that has what was done meanwhile.
+func TestMissedGates(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, _, b, c := newWorld(t)
+		w.with(func() { w.gone["b"] = true })
+		ddl := c.NewHolder(1)
+		expect(t, "the DDL", request(t, ddl, Block, OnTable(1, Share)), Granted)
+		w.with(func() { w.applied = 9 })
+		ddl.Release(9)
+		time.Sleep(lingerTime + 2*tick)
+		w.with(func() { w.gone["b"] = false })
+		time.Sleep(2 * tick)
+		if g, ok := b.NewHolder(2).Try([]Item{OnTable(1, RowExclusive)}); !ok || g.AsNewAs() != 9 {
+			t.Errorf("it passes %v, needs entry %d", ok, g.AsNewAs())
+		}
+	})
+}
+
 // TestChangeOfLeader: holders keep their locks, weak ones too, and who waits goes on waiting.
 func TestChangeOfLeader(t *testing.T) {
 	for _, oldLeaderDies := range []bool{false, true} {

@@ -1,5 +1,7 @@
 package locks
 
+import "polyreme/raftlog"
+
 // gate is the fast path for one kind of weak locks of one relation: its OID, and one of the bits
 // below. The package's doc has the kinds. The numbers are those of the peer protocol.
 type gate uint64
@@ -69,4 +71,25 @@ func (r *Request) gates(yield func(gate) bool) {
 			}
 		}
 	}
+}
+
+// openings remembers when gates have opened. The locks that excluded a weak one have ended by the time that its gate opens, so a
+// state with that entry has all that their holders did.
+type openings struct {
+	each   recent[gate, raftlog.Index]
+	others raftlog.Index // the gates that are not listed have opened by this entry
+}
+
+// openingsMax is how many gates are told apart.
+const openingsMax = 1 << 10
+
+func newOpenings() openings { return openings{each: recent[gate, raftlog.Index]{limit: openingsMax}} }
+
+// note takes down that a gate has opened by an entry.
+func (o *openings) note(g gate, index raftlog.Index) { o.others = max(o.others, o.each.put(g, index)) }
+
+// of returns the entry that a state must contain for a weak lock on the fast path.
+func (o *openings) of(it Item) raftlog.Index {
+	g, _ := it.gate()
+	return max(o.others, o.each.values[g])
 }

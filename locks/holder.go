@@ -110,9 +110,16 @@ func (h *Holder) Try(items []Item) (g Grant, ok bool) {
 		}
 	}
 	for _, it := range items {
-		h.add(it)
+		h.pass(it, &g)
 	}
-	return Grant{unknown: c.gates.opened}, true
+	return g, true
+}
+
+// pass takes a weak lock whose gate is open. Of a lock that it has already the grant says nothing new. The mutex is held.
+func (h *Holder) pass(it Item, g *Grant) {
+	if h.add(it) {
+		g.unknown = max(g.unknown, h.client.opened.of(it))
+	}
 }
 
 // Acquire takes locks, and waits for them as the request says. One that fails keeps nothing of the
@@ -158,12 +165,11 @@ func (h *Holder) takeWeak(g Grant, items []Item) (_ Grant, left []Item) {
 	defer c.mu.Unlock()
 	for _, it := range items {
 		if c.passes(it) && (left == nil || it.Mode == FreshKey) {
-			h.add(it)
+			h.pass(it, &g)
 		} else if !h.Covers(it) {
 			left = append(left, it)
 		}
 	}
-	g.unknown = max(g.unknown, c.gates.opened)
 	return g, left
 }
 
@@ -225,10 +231,10 @@ func (h *Holder) begin() {
 
 func (h *Holder) owner() Owner { return Owner{h.client.run, h.id} }
 
-// add notes a lock. The mutex is held.
-func (h *Holder) add(it Item) {
+// add notes a lock, and tells whether that is new. The mutex is held.
+func (h *Holder) add(it Item) bool {
 	if h.Covers(it) || it.Mode == AwaitChange {
-		return
+		return false
 	}
 	if h.begin(); it.Key.Scope == RowRange {
 		h.ranges.add(it)
@@ -241,6 +247,7 @@ func (h *Holder) add(it Item) {
 			h.set[held] = struct{}{}
 		}
 	}
+	return true
 }
 
 // Cut gives up all locks but the first n.

@@ -38,6 +38,7 @@ type leader struct {
 	mu     sync.Mutex // guards all below
 	ready  bool       // the nodes have handed in what they held before this term
 	closed map[gate]*closure
+	began  raftlog.Index           // the table knows the holders of locks after this entry
 	opened raftlog.Index           // gateList.opened
 	rounds uint64                  // how often the gates were told
 	nodes  map[string]standing     // by the id of the node
@@ -60,8 +61,7 @@ type gateList struct {
 	closed []gate
 	fresh  int  // the locks that have passed the first so many are to be handed in
 	recall bool // all locks are
-	// opened is the entry that a state must contain for a lock on the fast path: the locks that
-	// excluded it before its gate opened have ended by then.
+	// opened is the entry at which the leader has last opened a gate, or has become ready.
 	opened raftlog.Index
 	// standing is an entry after the last mark of the node, and lost has the numbers of its owners that have lost locks
 	// to others (standing.go). A recall has neither.
@@ -185,7 +185,7 @@ func (l *leader) complete(r *Request, g *Grant) bool {
 			g.committed = max(g.committed, l.client.peers.Written(uint32(of)))
 		}
 	}
-	g.unknown = max(g.unknown, l.opened)
+	g.unknown = max(g.unknown, l.began)
 	return l.ready
 }
 
@@ -231,7 +231,8 @@ func (l *leader) recall() error {
 		l.table.Adopt(p.held())
 	}
 	l.mu.Lock()
-	l.opened, l.ready = peers.AppliedIndex(), true
+	l.began = peers.AppliedIndex()
+	l.opened, l.ready = l.began, true
 	l.mu.Unlock()
 	if !l.close(slices.Collect(maps.Keys(l.table.neededGates()))) {
 		l.round(l.answering(), nil, false)
