@@ -30,6 +30,7 @@ const (
 type Decoder struct {
 	Known   Version // entries of a later version are refused; 0 is Newest
 	strings map[string]string
+	changes RowChanges
 }
 
 // Entry decodes b into e, whose slices it reuses. The bytes of parameters and
@@ -138,6 +139,13 @@ func DecodeEntry(b []byte) (*Entry, error) {
 	return e, nil
 }
 
+// Operation is Entry for what AppendOperation has written.
+func (d *Decoder) Operation(b []byte, o *Operation) error {
+	r := reader{b: b}
+	d.operation(&r, o)
+	return r.end("operation")
+}
+
 func (d *Decoder) operation(r *reader, o *Operation) {
 	params := o.Params[:0]
 	*o = Operation{Kind: OpKind(r.byte())}
@@ -171,7 +179,9 @@ func (d *Decoder) operation(r *reader, o *Operation) {
 	if flags&opTable != 0 {
 		o.Table = d.intern(r.bytes())
 	}
-	if o.SQL = d.intern(r.bytes()); o.Verb > len(o.SQL) {
+	if flags&opChange != 0 {
+		d.change(r, o)
+	} else if o.SQL = d.intern(r.bytes()); o.Verb > len(o.SQL) {
 		r.fail("verb")
 		return
 	}
@@ -187,6 +197,16 @@ func (d *Decoder) operation(r *reader, o *Operation) {
 		params = append(params, r.value())
 	}
 	o.Params = params
+}
+
+// change reads the RowChange of an operation.
+func (d *Decoder) change(r *reader, o *Operation) {
+	made, err := d.changes.decode(r.bytes())
+	if err != nil || o.Kind != OpChangeRow {
+		r.fail("row change")
+		return
+	}
+	o.Change, o.SQL, o.Table, o.Verb, o.Moves, o.Sets = made.Change, made.SQL, made.Table, made.Verb, made.Moves, max(o.Sets, 1)
 }
 
 // intern returns string(b), the same string for the same bytes.

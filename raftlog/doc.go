@@ -57,8 +57,8 @@
 //	kind       byte
 //	flags      uvarint  1 counts, 2 returns, 4 read, 8 expect, 16 stage, 32 sets,
 //	                    64 begins with INSERT or UPDATE, 128 verb, 256 sequences,
-//	                    512 defers, 1024 table, 2048 steps, 4096 moves (from version 6 on);
-//	                    others are for later versions
+//	                    512 defers, 1024 table, 2048 steps, 4096 moves (from version 6 on),
+//	                    8192 upserts, 16384 change (from version 7 on); others are for later versions
 //	statement  uvarint
 //	steps      uvarint (flag 2048, from version 4 on)
 //	stage      uvarint (flag 16)
@@ -66,12 +66,21 @@
 //	sets       uvarint (flag 32)
 //	verb       uvarint (flag 128)
 //	table      string (flag 1024)
-//	sql        string
+//	sql        string; with flag 16384 it has a RowChange
 //	params     uvarint count, then values
 //
+// RowChange:
+//
+//	relation  uvarint
+//	action    byte     0 insert, 1 update, 2 delete
+//	hash      byte     0 row_hash, 1 row_digest
+//	flags     byte     1 from last, 2 moves
+//	old, new  uvarint count, then for columns with consecutive numbers uvarint first, uvarint count,
+//	          and for a hidden column 0 and its name as a string
+//
 // An OpChangeRow is the other form of a step: not the statement, but the rows that it changed
-// where it ran. SQL is one INSERT, UPDATE or DELETE with the values of one row as parameters. For
-// UPDATE and DELETE its condition is the row's place and the digest of what was found there. Each
+// where it ran. A RowChange says what the parameters of each row are. Before version 7 the log has the
+// INSERT, UPDATE or DELETE that nodes make of it now, and so it has for the scratch tables of DDL. Each
 // set of parameters has to change one row; anything else is a conflict. Foreign keys do not act,
 // for what they did is among the changes, and are satisfied at the end of the entry. Where the rows
 // are too many for the entry they are staged, and an OpStageExec with the table takes its place.

@@ -45,6 +45,7 @@ const (
 	opSteps
 	opMoves
 	opUpserts
+	opChange
 
 	opFlagsEnd
 )
@@ -152,12 +153,19 @@ func appendBrought(dst []byte, flags uint64, e *Entry) []byte {
 	return dst
 }
 
+// AppendOperation appends the encoding of one operation, which Decoder.Operation reads.
+func AppendOperation(dst []byte, o *Operation) []byte { return appendOperation(dst, Newest, o) }
+
 func appendOperation(dst []byte, version Version, o *Operation) []byte {
 	flags := bitIf(o.Counts, opCounts) | bitIf(o.Returns, opReturns) | bitIf(o.Read, opRead) | bitIf(o.Expect != nil, opExpect) |
-		bitIf(o.Stage != 0, opStage) | bitIf(o.Sets > 1, opSets) |
-		bitIf(o.Verb == VerbFirst, opInserts) | bitIf(o.Verb != 0 && o.Verb != VerbFirst, opVerb) | bitIf(o.Sequences, opSequences) | bitIf(o.Defers, opDefers) |
-		bitIf(o.Table != "", opTable) | bitIf(o.StepsMax > 0 && version.Has(StepLimits), opSteps) | bitIf(o.Moves && version.Has(RowMoves), opMoves) |
-		bitIf(o.Upserts && version.Has(OldestViolations), opUpserts)
+		bitIf(o.Stage != 0, opStage) | bitIf(o.Sets > 1, opSets) | bitIf(o.Sequences, opSequences) | bitIf(o.Defers, opDefers) |
+		bitIf(o.StepsMax > 0 && version.Has(StepLimits), opSteps) | bitIf(o.Upserts && version.Has(OldestViolations), opUpserts)
+	if o.Kind == OpChangeRow && o.Change != nil && version.Has(TypedRowChanges) {
+		flags |= opChange
+	} else {
+		flags |= bitIf(o.Verb == VerbFirst, opInserts) | bitIf(o.Verb != 0 && o.Verb != VerbFirst, opVerb) |
+			bitIf(o.Table != "", opTable) | bitIf(o.Moves && version.Has(RowMoves), opMoves)
+	}
 	dst = binary.AppendUvarint(append(dst, byte(o.Kind)), flags)
 	dst = binary.AppendUvarint(dst, uint64(o.Statement))
 	if flags&opSteps != 0 {
@@ -178,7 +186,12 @@ func appendOperation(dst []byte, version Version, o *Operation) []byte {
 	if flags&opTable != 0 {
 		dst = appendString(dst, o.Table)
 	}
-	dst = appendString(dst, o.SQL)
+	if flags&opChange != 0 {
+		var room [64]byte
+		dst = appendBytes(dst, o.Change.append(room[:0]))
+	} else {
+		dst = appendString(dst, o.SQL)
+	}
 	dst = binary.AppendUvarint(dst, uint64(len(o.Params)))
 	return AppendValues(dst, o.Params)
 }

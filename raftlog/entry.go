@@ -197,11 +197,11 @@ type Operation struct {
 	Upserts   bool          // SQL is an INSERT with ON CONFLICT
 	Stage     uint64        // for the stage kinds, and those of an index build
 	Table     string        // whose rows OpChangeRow changes, or OpStageExec in its place
+	Change    *RowChange    // that SQL, Table, Verb and Moves of an OpChangeRow are made of (RowChanges); nil if it has only these
 	Expect    []byte        // nil, or the digest of the result that the client was shown
 	StepsMax  int64         // of SQLite's machine that SQL may take for each set; 0 where its table bounds them
 	Took      Cost          // in a workspace, if it has run in one; it is not in the log
 	Builds    string        // the table of whose rows it makes an index or, with a Verb, a copy; it is not in the log
-	Inserts   bool          // OpChangeRow inserts; it is not in the log
 	Apart     bool          // in a workspace the sets before one that fails stay, which spares a savepoint; it is not in the log
 	Listed    bool          // Params[0] stands for rows in a temporary file, with values for the table Builds; no entry has such an operation
 	Moves     bool          // OpChangeRow deletes rows that an UPDATE gives other keys, or inserts them again in that order

@@ -354,6 +354,7 @@ func FuzzEntry(f *testing.F) {
 		f.Add(EncodeEntry(e))
 		f.Add(EncodeEntryAs(Version1, e))
 	}
+	f.Add(EncodeEntry(sampleChangesEntry()))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		e, err := DecodeEntry(b)
 		if err != nil {

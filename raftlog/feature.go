@@ -72,6 +72,7 @@ const (
 	RowVersions           // each write gives its rows a version, which is xmin
 	HandOver              // the lock of a hot row passes on before its holder has committed
 	RowHashes             // a row change knows its row by row_hash
+	TypedRowChanges       // the log has a RowChange in the place of the statement that changes rows
 
 	featureCount
 )
@@ -130,6 +131,7 @@ var formats = [featureCount]Version{
 	RowVersions:           Version7,
 	HandOver:              Version7,
 	RowHashes:             Version7,
+	TypedRowChanges:       Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

@@ -20,6 +20,7 @@ type executor struct {
 	digest     []byte                    // of the last operation, if it was asked for
 	digester   *raftlog.Digester
 	row        []types.Value
+	changes    raftlog.RowChanges
 	queried    []uint32            // raftlog.Cost.Read of the last operation, in a workspace
 	how        manner              // other than asItIs while a failure is looked into
 	enough     func() bool         // not nil then: tells that it may end

@@ -2,9 +2,9 @@ package sqlfsm
 
 import (
 	"math"
-	"strconv"
 	"strings"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/spill"
@@ -32,33 +32,27 @@ func (w *Workspace) RunLocal(op *raftlog.Operation) (result raftlog.StatementRes
 }
 
 // CopyRows gives take the operations that store all rows of a table in an empty one of its kind, with their rowids. Each has about so many bytes.
-func (w *Workspace) CopyRows(table string, bytes int64, take func(raftlog.Operation) error) error {
+func (w *Workspace) CopyRows(relation uint32, bytes int64, take func(raftlog.Operation) error) error {
+	table := catalog.TablePhysical(relation)
 	layout, err := w.Conn.Layout(table)
 	if err != nil {
 		return w.Err(err)
 	}
-	columns, values := strings.Join(layout.Columns, ", "), make([]string, len(layout.Columns))
-	for i := range values {
-		values[i] = "?" + strconv.Itoa(i+1)
-	}
-	rows, err := w.Conn.Prepare("SELECT " + columns + " FROM " + table + " ORDER BY rowid")
+	rows, err := w.Conn.Prepare("SELECT " + strings.Join(layout.Columns, ", ") + " FROM " + table + " ORDER BY rowid")
 	if err != nil {
 		return w.Err(err)
 	}
 	defer rows.Release()
-	empty := raftlog.Operation{
-		Kind: raftlog.OpChangeRow, Table: table, Verb: raftlog.VerbFirst, Inserts: true, Moves: true,
-		SQL: "INSERT INTO " + table + " AS changed(" + columns + ") VALUES (" + strings.Join(values, ", ") + ")",
-	}
+	empty := w.view.executor.changes.Operation(raftlog.RowChange{Relation: relation, Action: raftlog.Insert, Moves: true, New: layout.Columns})
 	op, size := empty, int64(0)
 	for more := true; more; {
 		if more, err = rows.Step(); err != nil {
 			return w.Err(err)
 		} else if more {
-			for i := range values {
+			for i := range layout.Columns {
 				op.Params = append(op.Params, rows.Column(i).Clone())
 			}
-			op.Sets, size = op.Sets+1, size+types.Footprint(op.Params[len(op.Params)-len(values):])
+			op.Sets, size = op.Sets+1, size+types.Footprint(op.Params[len(op.Params)-len(layout.Columns):])
 		}
 		if op.Sets > 0 && (!more || size >= bytes) {
 			if err := take(op); err != nil {

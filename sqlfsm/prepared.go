@@ -317,7 +317,7 @@ func (t *twoPhase) rehearse(e *raftlog.Entry) (result raftlog.Result, kept []typ
 		return result, nil, err
 	}
 	ok := log.hasRoom() && !log.foreign
-	rows, err := log.operations(t.writer.conn, 0)
+	rows, err := t.executor.operationsOf(log, 0)
 	changes := raftlog.Entry{Moment: e.Moment, Settings: e.Settings, Dependencies: e.Dependencies, Rehearsed: true, Operations: rows}
 	format := raftlog.Version5
 	if t.format.Has(raftlog.Slots) { // the change stream has to know which rows only move

@@ -136,6 +136,6 @@ func (w *Workspace) Changes() (Changes, error) {
 // RowOperations returns the last changes as operations of a client statement. They do the same on
 // another state where the rows are as they were found, and fail on all others.
 func (w *Workspace) RowOperations(c Changes, statement int) ([]raftlog.Operation, error) {
-	operations, err := c.log.operations(w.Conn, statement)
+	operations, err := w.view.executor.operationsOf(c.log, statement)
 	return operations, w.Err(err)
 }

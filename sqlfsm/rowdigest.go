@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"slices"
-	"strings"
 
 	"github.com/zeebo/xxh3"
 
@@ -16,16 +15,16 @@ import (
 // rowDigest is a function of SQL that tells whether a row is as it was found. Its arguments are all columns but the rowid. One changed
 // row in 2^64 would pass for the same.
 type rowDigest struct {
-	name   string
+	raftlog.RowHash
 	encode func([]byte, types.Value) []byte
 	sum    func(encoded []byte) uint64
 }
 
 var (
 	// rowHash is that of raftlog.RowHashes. It costs a tenth of the other for a long value, which it does not copy.
-	rowHash = &rowDigest{"row_hash", appendShortened, xxh3.Hash}
+	rowHash = &rowDigest{raftlog.RowXXH3, appendShortened, xxh3.Hash}
 	// rowSHA is that of earlier formats, and of the changes that a prepared transaction keeps.
-	rowSHA = &rowDigest{"row_digest", raftlog.AppendValue, func(encoded []byte) uint64 {
+	rowSHA = &rowDigest{raftlog.RowSHA, raftlog.AppendValue, func(encoded []byte) uint64 {
 		sum := sha256.Sum256(encoded)
 		return binary.LittleEndian.Uint64(sum[:])
 	}}
@@ -48,14 +47,11 @@ func appendShortened(dst []byte, v types.Value) []byte {
 	return binary.LittleEndian.AppendUint64(append(dst, hashed|byte(v.Kind)), xxh3.Hash(v.Bytes))
 }
 
-// rowDigestColumnsMax is how many arguments SQLite's functions may have.
-const rowDigestColumnsMax = 1000
-
 // of returns the digest of the values of a row. That of a very wide one is the digest of those of its parts. scratch is memory that it may use.
 func (d *rowDigest) of(row []types.Value, scratch []byte) int64 {
-	if len(row) > rowDigestColumnsMax {
+	if len(row) > raftlog.RowHashColumnsMax {
 		var parts []types.Value
-		for part := range slices.Chunk(row, rowDigestColumnsMax) {
+		for part := range slices.Chunk(row, raftlog.RowHashColumnsMax) {
 			parts = append(parts, types.IntValue(d.of(part, scratch)))
 		}
 		row = parts
@@ -66,21 +62,9 @@ func (d *rowDigest) of(row []types.Value, scratch []byte) int64 {
 	return int64(d.sum(scratch))
 }
 
-// sql computes the same from columns.
-func (d *rowDigest) sql(columns []string) string {
-	if len(columns) <= rowDigestColumnsMax {
-		return d.name + "(" + strings.Join(columns, ", ") + ")"
-	}
-	var parts []string
-	for part := range slices.Chunk(columns, rowDigestColumnsMax) {
-		parts = append(parts, d.sql(part))
-	}
-	return d.sql(parts)
-}
-
 func (d *rowDigest) register(conn *sqlite.Conn) error {
 	var encoded []byte
-	return conn.CreateFunction(d.name, -1, sqlite.DirectOnly, func(ctx *sqlite.Context, args *sqlite.Args) {
+	return conn.CreateFunction(d.Name(), -1, sqlite.DirectOnly, func(ctx *sqlite.Context, args *sqlite.Args) {
 		encoded = encoded[:0]
 		for i := range args.Len() {
 			encoded = d.encode(encoded, args.Value(i))
@@ -104,7 +88,7 @@ func appendRow(dst []byte, layout *sqlite.Layout, column func(int) types.Value) 
 
 // SameRow returns the condition for columns to have the values of a row, for a statement that runs only in a workspace. Its one
 // parameter is the RowDigest of these.
-func SameRow(columns []string) string { return rowHash.sql(columns) + " = ?" }
+func SameRow(columns []string) string { return rowHash.SQL(columns) + " = ?" }
 
 // RowDigest is that parameter.
 func RowDigest(row []types.Value) types.Value {

@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -220,11 +219,11 @@ func (t *TableChanges) add(row ChangedRow) int {
 	return len(t.Rows) - 1
 }
 
-// operations returns the changes as operations of a client statement.
-func (l *rowLog) operations(conn *sqlite.Conn, statement int) (operations []raftlog.Operation, err error) {
+// operationsOf returns the changes of a log as operations of a client statement.
+func (x *executor) operationsOf(l *rowLog, statement int) (operations []raftlog.Operation, err error) {
 	for _, t := range l.tables {
-		w := rowWriter{TableChanges: t, statement: statement}
-		if err := w.write(conn); err != nil {
+		w := rowWriter{TableChanges: t, changes: &x.changes, statement: statement}
+		if err := w.write(x.conn); err != nil {
 			return nil, err
 		}
 		operations = append(operations, w.operations...)
@@ -241,6 +240,7 @@ const rowNumber = "rid"
 // rowWriter makes operations of the rows of a table.
 type rowWriter struct {
 	*TableChanges
+	changes    *raftlog.RowChanges
 	statement  int
 	top        int64 // the table's last row when operations on those run
 	operations []raftlog.Operation
@@ -311,20 +311,7 @@ func (w *rowWriter) numbers() []int {
 	return all
 }
 
-// where is the condition for a row to be as it was found. Its place is parameter 1, the digest 2.
-func (w *rowWriter) where(own bool) string {
-	place := "?1"
-	if own {
-		place = "(SELECT max(rowid) FROM " + w.name + ") - ?1"
-	}
-	columns := slices.Clone(w.Columns)
-	if w.RowID >= 0 {
-		columns = slices.Delete(columns, w.RowID, w.RowID+1)
-	}
-	return " WHERE rowid = " + place + " AND " + w.log.digest.sql(columns) + " = ?2"
-}
-
-// found are the parameters of where.
+// found appends the parameters by which a row is found: its key, and its hash.
 func (w *rowWriter) found(params []types.Value, row *ChangedRow, own bool) []types.Value {
 	place := row.Before
 	if own {
@@ -333,10 +320,16 @@ func (w *rowWriter) found(params []types.Value, row *ChangedRow, own bool) []typ
 	return append(params, types.IntValue(place), types.IntValue(row.digest))
 }
 
-func (w *rowWriter) add(sql string, verb, rows int, params []types.Value) {
-	w.operations = append(w.operations, raftlog.Operation{
-		Kind: raftlog.OpChangeRow, Statement: w.statement, Table: w.name, SQL: sql, Verb: verb, Params: params, Sets: rows,
-	})
+// add makes the operation of a change of so many rows.
+func (w *rowWriter) add(c raftlog.RowChange, rows int, params []types.Value) {
+	if c.Relation = w.Relation; c.Action != raftlog.Insert {
+		if c.Hash, c.Old = w.log.digest.RowHash, w.Columns; w.RowID >= 0 {
+			c.Old = slices.Concat(w.Columns[:w.RowID], w.Columns[w.RowID+1:])
+		}
+	}
+	op := w.changes.Operation(c)
+	op.Statement, op.Sets, op.Params = w.statement, rows, params
+	w.operations = append(w.operations, op)
 }
 
 func (w *rowWriter) delete(rows []ChangedRow, own bool) {
@@ -347,8 +340,7 @@ func (w *rowWriter) delete(rows []ChangedRow, own bool) {
 	for i := range rows {
 		params = w.found(params, &rows[i], own)
 	}
-	w.add("DELETE FROM "+w.name+" AS changed"+w.where(own), 0, len(rows), params)
-	w.operations[len(w.operations)-1].Moves = rows[0].Stays
+	w.add(raftlog.RowChange{Action: raftlog.Delete, FromLast: own, Moves: rows[0].Stays}, len(rows), params)
 }
 
 // update gives rows the columns that the statement has set in any of them.
@@ -362,7 +354,7 @@ func (w *rowWriter) update(rows []ChangedRow, own bool) error {
 	}
 	assigned := make([]string, len(set))
 	for i, n := range set {
-		assigned[i] = w.Columns[n] + " = ?" + strconv.Itoa(i+3)
+		assigned[i] = w.Columns[n]
 	}
 	params := make([]types.Value, 0, (2+len(set))*len(rows))
 	row := make([]types.Value, len(w.Columns))
@@ -375,7 +367,7 @@ func (w *rowWriter) update(rows []ChangedRow, own bool) error {
 			params = append(params, row[n])
 		}
 	}
-	w.add("UPDATE "+w.name+" AS changed SET "+strings.Join(assigned, ", ")+w.where(own), raftlog.VerbFirst, len(rows), params)
+	w.add(raftlog.RowChange{Action: raftlog.Update, FromLast: own, New: assigned}, len(rows), params)
 	return nil
 }
 
@@ -395,10 +387,6 @@ func (w *rowWriter) insert(rows []ChangedRow) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	values := make([]string, len(w.Columns))
-	for i := range values {
-		values[i] = "?" + strconv.Itoa(i+1)
-	}
 	params := make([]types.Value, len(w.Columns)*len(rows))
 	for i := range rows {
 		row := params[i*len(w.Columns) : (i+1)*len(w.Columns)]
@@ -409,9 +397,7 @@ func (w *rowWriter) insert(rows []ChangedRow) error {
 			row[w.RowID] = types.Value{}
 		}
 	}
-	w.add("INSERT INTO "+w.name+" AS changed("+strings.Join(w.Columns, ", ")+") VALUES ("+strings.Join(values, ", ")+")", raftlog.VerbFirst, len(rows), params)
-	op := &w.operations[len(w.operations)-1]
-	op.Inserts, op.Moves = true, rows[0].Found
+	w.add(raftlog.RowChange{Action: raftlog.Insert, Moves: rows[0].Found, New: w.Columns}, len(rows), params)
 	return nil
 }
 

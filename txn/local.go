@@ -324,7 +324,7 @@ func (t *Transaction) replicate(ctx context.Context, p *Portal, all bool) (err e
 func (t *Transaction) takeLocalRows(ctx context.Context, p *Portal, relations []*catalog.Relation, rows *script.Step) error {
 	for _, r := range slices.DeleteFunc(slices.Clone(relations), func(r *catalog.Relation) bool { return !r.Stored() }) {
 		rows.Tables = append(rows.Tables, r.OID)
-		if err := t.space.CopyRows(r.Physical, t.rowsBytes()/8, func(op raftlog.Operation) error {
+		if err := t.space.CopyRows(r.OID, t.rowsBytes()/8, func(op raftlog.Operation) error {
 			return cmp.Or(context.Cause(ctx), t.script.SpillRows(t.ownSpace(), rows, []raftlog.Operation{op}))
 		}); err != nil {
 			return t.workspaceFailed(ctx, err)

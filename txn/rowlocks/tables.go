@@ -48,7 +48,7 @@ func Copy(from *sqlite.Conn, r *catalog.Relation, bytes int64) ([]raftlog.Operat
 	}
 	list := strings.Join(columns, ", ")
 	insert := raftlog.Operation{
-		Kind: raftlog.OpChangeRow, Table: r.Physical, Inserts: true, Moves: true,
+		Kind: raftlog.OpChangeRow, Table: r.Physical, Moves: true,
 		SQL: "INSERT INTO " + r.Physical + " AS copied(" + list + ") VALUES (?" + strings.Repeat(", ?", len(columns)-1) + ")",
 	}
 	err := eachRow(from, "SELECT "+list+" FROM "+r.Physical, nil, func(row []types.Value) {

@@ -15,7 +15,8 @@ func TestFreeRowsKeepsWhatIsNeeded(t *testing.T) {
 	space := &spill.Space{Dir: t.TempDir(), LimitBytes: -1}
 	for _, table := range []uint32{a, b} {
 		st, row := new(Step), []types.Value{types.BlobValue(make([]byte, 100_000))}
-		op := raftlog.Operation{Kind: raftlog.OpChangeRow, Table: catalog.TablePhysical(table), Verb: raftlog.VerbFirst, Params: row, Sets: 1, Inserts: true}
+		op := new(raftlog.RowChanges).Operation(raftlog.RowChange{Relation: table, Action: raftlog.Insert, New: []string{"c1"}})
+		op.Params, op.Sets = row, 1
 		if err := script.SpillRows(space, st, []raftlog.Operation{op}); err != nil {
 			t.Fatal(err)
 		}

@@ -46,11 +46,7 @@ func (s Spilled) add(spool *spill.Spool, operations []raftlog.Operation) (Spille
 	var record []byte
 	for i := range operations {
 		op := &operations[i]
-		head := []types.Value{
-			types.TextValue(op.Table), types.TextValue(op.SQL), types.IntValue(int64(op.Verb)), types.IntValue(int64(op.Sets)), types.BoolValue(op.Moves), types.BoolValue(op.Inserts),
-			types.BlobValue(op.Expect), types.IntValue(op.StepsMax), types.IntValue(op.Took.Steps), types.BoolValue(op.Sequences),
-		}
-		record = raftlog.AppendValues(binary.AppendUvarint(raftlog.AppendValues(record[:0], head), uint64(len(op.Params))), op.Params)
+		record = raftlog.AppendOperation(binary.AppendUvarint(record[:0], uint64(op.Took.Steps)), op)
 		if err := spool.Append(record); err != nil {
 			return s, err
 		}
@@ -86,35 +82,26 @@ func (s Spilled) Each(take func(*raftlog.Operation) error) error {
 	if s.Empty() {
 		return nil
 	}
-	var params []types.Value
+	var decoder raftlog.Decoder
+	var op raftlog.Operation
 	reader := s.spool.NewReader(0, readAhead)
 	for _, span := range s.spans {
 		for reader.MoveTo(span.from); reader.Place() < span.to; {
-			var head [10]types.Value
 			record, _, err := reader.Next()
-			if err == nil {
-				record, err = raftlog.DecodeValues(record, head[:])
-			}
 			if err != nil {
 				return err
 			}
-			op := raftlog.Operation{
-				Kind: raftlog.OpChangeRow, Table: string(head[0].Bytes), SQL: string(head[1].Bytes), Verb: int(head[2].Int64()), Sets: int(head[3].Int64()),
-				Moves: head[4].Bool(), Inserts: head[5].Bool(),
+			steps, n := binary.Uvarint(record)
+			if err := decoder.Operation(record[max(n, 0):], &op); err != nil {
+				return err
 			}
-			if _, checks := s.checks[op.SQL]; checks {
-				op.Kind, op.Read, op.Expect, op.Sequences = raftlog.OpExec, true, head[6].Bytes, head[9].Bool()
-				op.StepsMax, op.Took.Steps = head[7].Int64(), head[8].Int64()
-			} else if _, wanted := s.weights[op.Table]; !wanted {
+			_, checks := s.checks[op.SQL]
+			if _, changes := s.weights[op.Table]; !checks && !changes {
 				continue
 			}
-			count, n := binary.Uvarint(record)
-			params = slices.Grow(params[:0], int(count))[:count]
-			if _, err = raftlog.DecodeValues(record[n:], params); err == nil {
-				op.Params = params
-				err = take(&op)
-			}
-			if err != nil {
+			given := op // take may give it other parameters, which the next operation must not overwrite
+			given.Took.Steps = int64(steps)
+			if err := take(&given); err != nil {
 				return err
 			}
 		}

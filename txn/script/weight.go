@@ -31,10 +31,11 @@ func weigh(op *raftlog.Operation) (table string, w Weight) {
 	switch {
 	case op.Builds != "":
 		return op.Builds, Weight{Builds: true}
-	case op.Verb == 0 && op.Moves: // a row whose key changes is deleted and inserted
-	case op.Verb == 0:
+	case op.Change == nil:
+	case op.Change.Action == raftlog.Delete && op.Moves: // a row whose key changes is deleted and inserted
+	case op.Change.Action == raftlog.Delete:
 		w.Deleted = rows
-	case op.Inserts && !op.Moves:
+	case op.Change.Action == raftlog.Insert && !op.Moves:
 		w.Inserted = rows
 	default:
 		w.Updated = rows
