@@ -83,7 +83,7 @@
 // INSERT, UPDATE or DELETE that nodes make of it now, and so it has for the scratch tables of DDL. Each
 // set of parameters has to change one row; anything else is a conflict. Foreign keys do not act,
 // for what they did is among the changes, and are satisfied at the end of the entry. Where the rows
-// are too many for the entry they are staged, and an OpStageExec with the table takes its place.
+// are too many for the entry they go ahead of it, and an OpApplyPatch takes their place.
 //
 // Entries of version 1 have settings and texts in the place of some fields and kinds
 // (version1.go). They are written until all nodes of a cluster know version 2.

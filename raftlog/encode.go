@@ -65,7 +65,7 @@ func EncodeEntryAs(version Version, e *Entry) []byte {
 	if !version.Has(TypedOperations) {
 		e = e.disguised()
 	}
-	return appendEntry(make([]byte, 0, entrySizeMax(e)), version, e)
+	return appendEntry(make([]byte, 0, e.SizeMax()), version, e)
 }
 
 // AppendEntry appends the encoding of e to dst.
@@ -234,8 +234,8 @@ const (
 	valueNumberBytes     = 1 + binary.MaxVarintLen64
 )
 
-// entrySizeMax returns a close upper bound of the length of e's encoding.
-func entrySizeMax(e *Entry) int {
+// SizeMax returns a close upper bound of the length of the entry's encoding.
+func (e *Entry) SizeMax() int {
 	n := entryHeaderBytes + (len(e.Dependencies)+len(e.Unchanged)+len(e.Writes))*15 + len(e.Owner) + len(e.Note) + binary.MaxVarintLen32 + 16*len(e.Drawn)
 	for i := range e.Settings {
 		n += 10 + len(e.Settings[i].Name) + len(e.Settings[i].Value)

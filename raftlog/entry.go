@@ -17,7 +17,7 @@ type SchemaVersion uint64
 
 // Limits of what enters the log.
 const (
-	EntryBytesMax   = 16 << 20 // one Entry; a larger transaction is staged in chunks
+	EntryBytesMax   = 16 << 20 // one Entry; a larger transaction sends its rows ahead
 	BatchBytesMax   = 1 << 20  // a Batch is closed at this size (one Entry may exceed it)
 	BatchEntriesMax = 1024     // entries in one Batch
 )
@@ -81,7 +81,7 @@ type OpKind uint8
 // is the only operation of its entry.
 const (
 	OpExec         OpKind = iota + 1 // run SQL once per set of parameters
-	OpStageAppend                    // keep Params (rows) under Stage
+	OpStageAppend                    // keep Params (rows) under Stage; the stage kinds are only read
 	OpStageExec                      // run SQL over each staged row of Stage, then discard it
 	OpStageDiscard                   // drop what is kept under Stage
 
@@ -134,17 +134,20 @@ const (
 	OpClearTables // the tables Params lose all rows; one that refers to another comes before it
 	OpDropIndex   // the index Params[0] goes, if it is there
 	// The kinds of an index that is built in pieces. Stage is the number of the build, SQL the CREATE INDEX.
-	OpFillIndex    // each set of Params is a key and its rowid
+	OpFillIndex    // each set of Params is a key and its rowid; OpFillTree takes its place with IndexRecords
 	OpCatchUpIndex // up to Params[0] (INTEGER) rows that have changed meanwhile get their present keys
 	OpAdoptIndex   // the keys become the index; if Params[0] (INTEGER), after catching up with all rows
 	OpDropBuild    // what there is of the build goes
-	// The kinds of tables that are replaced in pieces. Stage is the number of the build.
+	// OpFillTree appends to any build, and the next two kinds replace tables by one. Stage is the number of the build.
 	OpFillTree     // the tree with the number Params[0] (INTEGER) gets the next records, Params[1] (BLOB)
 	OpVacateTables // OpClearTables, and foreign keys are not checked for the rest of the entry
 	OpAdoptTrees   // the trees take the places of others; for each Params has its name, its definition, and whether it is a table
 	// The kinds of row changes that go ahead of their entry. Stage is the number of the build.
-	OpFillPatch  // each of Params (BLOB) is an encoded Entry with the settings for its one OpChangeRow
-	OpApplyPatch // these run in order, without CHECK constraints, and the build goes; Params are the tables that they change
+	// A record has an encoded Entry with the settings for its one OpChangeRow.
+	OpFillPatch // each of Params (BLOB) is a record; it is only read, for OpFillTree has taken its place
+	// OpApplyPatch: the records run in order, without CHECK constraints, and the build goes. Params are the tables that they change. With
+	// PatchRanges two INTEGERs may come before these: only the records with such rowids run then, and the build stays.
+	OpApplyPatch
 	// OpKeepPart: the first BLOB of the next OpFillTree or OpFillPatch of the build Stage begins with the
 	// Params[0] (BLOB) of all these.
 	OpKeepPart
@@ -195,7 +198,7 @@ type Operation struct {
 	Sequences bool          // SQL reads or writes the tables of sequences by itself
 	Defers    bool          // SQL declares a foreign key that is checked at the end of transactions
 	Upserts   bool          // SQL is an INSERT with ON CONFLICT
-	Stage     uint64        // for the stage kinds, and those of an index build
+	Stage     uint64        // the number of a build, or of a stage
 	Table     string        // whose rows OpChangeRow changes, or OpStageExec in its place
 	Change    *RowChange    // that SQL, Table, Verb and Moves of an OpChangeRow are made of (RowChanges); nil if it has only these
 	Expect    []byte        // nil, or the digest of the result that the client was shown

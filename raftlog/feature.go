@@ -73,6 +73,8 @@ const (
 	HandOver              // the lock of a hot row passes on before its holder has committed
 	RowHashes             // a row change knows its row by row_hash
 	TypedRowChanges       // the log has a RowChange in the place of the statement that changes rows
+	IndexRecords          // the keys of an index build travel as records, as the content of a table does
+	PatchRanges           // an entry may run ranges of a patch's records between its other operations
 
 	featureCount
 )
@@ -132,6 +134,8 @@ var formats = [featureCount]Version{
 	HandOver:              Version7,
 	RowHashes:             Version7,
 	TypedRowChanges:       Version7,
+	IndexRecords:          Version7,
+	PatchRanges:           Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

@@ -24,7 +24,7 @@ func TestStatementsKeepNoRowsInMemory(t *testing.T) {
 		sqltest.Expect(t, conn, manyRows, "")
 		longest := 0
 		c.Watch(func(e *raftlog.Entry) {
-			if longest = max(longest, len(raftlog.EncodeEntry(e))); hasKind(e, raftlog.OpStageExec) {
+			if longest = max(longest, len(raftlog.EncodeEntry(e))); overflows(e) {
 				longest = raftlog.EntryBytesMax
 			}
 		})

@@ -169,7 +169,7 @@ func TestConcurrentBuildFollowsWriters(t *testing.T) {
 	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
 		other, random, next := c.Nodes[0].Connect(), rand.New(rand.NewPCG(1, 2)), 1000
 		c.Watch(func(e *raftlog.Entry) {
-			if !e.ChangesSchema && !hasKind(e, raftlog.OpFillIndex, raftlog.OpCatchUpIndex) {
+			if !e.ChangesSchema && !hasKind(e, raftlog.OpFillTree, raftlog.OpCatchUpIndex) {
 				return
 			}
 			next++
@@ -204,7 +204,7 @@ func during(c *sqltest.Cluster, kind raftlog.OpKind, run func()) {
 func TestDuplicateThatComesDuringABuild(t *testing.T) {
 	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
 		other := c.Nodes[0].Connect()
-		for _, phase := range []raftlog.OpKind{raftlog.OpFillIndex, raftlog.OpAdoptIndex} {
+		for _, phase := range []raftlog.OpKind{raftlog.OpFillTree, raftlog.OpAdoptIndex} {
 			during(c, phase, func() { sqltest.Expect(t, other, "INSERT INTO t (id, word) VALUES (0, md5('9'))", "") })
 			sqltest.Expect(t, conn, "CREATE UNIQUE INDEX CONCURRENTLY ON t (word)", "ERROR 23505")
 			sqltest.Expect(t, conn, "DELETE FROM t WHERE id = 0", "")
@@ -222,7 +222,7 @@ func TestBuildIsShownAndCanceled(t *testing.T) {
 	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
 		other := c.Nodes[0].Connect()
 		for _, command := range []string{"CREATE INDEX", "CREATE INDEX CONCURRENTLY"} {
-			during(c, raftlog.OpFillIndex, func() {
+			during(c, raftlog.OpFillTree, func() {
 				time.Sleep(3 * time.Second) // the leader must leave it alone
 				sqltest.Expect(t, other, "SELECT concat_ws('|', relid::regclass, command, phase, tuples_total, tuples_done) FROM pg_stat_progress_create_index",
 					"t|"+command+"|building index: loading tuples in tree|300|0")
@@ -245,7 +245,7 @@ func TestBuildIsRefusedAfterAFault(t *testing.T) {
 		overtake(t, c, "CREATE INDEX", -2)
 		sqltest.Expect(t, conn, "CREATE INDEX ON t (word)", "") // it has run again
 		table := types.TextValue("t" + sqltest.Run(conn, "SELECT 't'::regclass::oid"))
-		during(c, raftlog.OpFillIndex, func() {
+		during(c, raftlog.OpFillTree, func() {
 			truncate := raftlog.Operation{Kind: raftlog.OpClearTables, Params: []types.Value{table}}
 			if result, _, _ := c.Nodes[0].Propose(t.Context(), &raftlog.Entry{Operations: []raftlog.Operation{truncate}}); result.Status != raftlog.Applied {
 				t.Errorf("the table was not emptied: %+v", result)
@@ -272,7 +272,7 @@ func TestBuildOutlivesItsPlan(t *testing.T) {
 		for _, sql := range []string{"CREATE INDEX ON t (word)", "BEGIN; CREATE INDEX ON t (word); CREATE INDEX ON t (raw); COMMIT"} {
 			var pieces, whole atomic.Int64
 			c.Watch(func(e *raftlog.Entry) {
-				if hasKind(e, raftlog.OpFillIndex) && pieces.Add(1)%20 == 1 {
+				if hasKind(e, raftlog.OpFillTree) && pieces.Add(1)%20 == 1 {
 					sqltest.Expect(t, other, "CREATE INDEX ON t (n)", "")
 				}
 				if slices.ContainsFunc(e.Operations, func(op raftlog.Operation) bool { return op.Builds != "" && !strings.Contains(op.SQL, "(c2)") }) {

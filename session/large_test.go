@@ -36,7 +36,7 @@ func TestLargeTransactionsHaveShortEntries(t *testing.T) {
 			for _, op := range e.Operations {
 				if op.Kind == raftlog.OpAdoptTrees {
 					replaced.Add(1)
-				} else if op.Builds != "" || op.Kind == raftlog.OpStageExec || op.Kind == raftlog.OpChangeRow && op.Sets > 10 {
+				} else if op.Builds != "" || overflows(e) || op.Kind == raftlog.OpChangeRow && op.Sets > 10 {
 					long.Add(1)
 				}
 			}

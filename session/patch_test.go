@@ -13,7 +13,6 @@ import (
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
-	"polyreme/txn/staging"
 )
 
 // With littleMemory 150 rows of w are many, and yet a small part of it. The same goes for heap, which has no key.
@@ -51,7 +50,7 @@ func TestPatchesHaveShortEntries(t *testing.T) {
 		var long atomic.Int64
 		c.Watch(func(e *raftlog.Entry) {
 			for _, op := range e.Operations {
-				if op.Kind == raftlog.OpStageExec || op.Kind == raftlog.OpChangeRow && op.Sets > 10 && op.Table != "" {
+				if overflows(e) || op.Kind == raftlog.OpChangeRow && op.Sets > 10 && op.Table != "" {
 					long.Add(1)
 				}
 			}
@@ -151,7 +150,7 @@ func TestPatchWithoutAGraft(t *testing.T) {
 func TestCanceledPatchIsSwept(t *testing.T) {
 	onWideTables(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
 		other, pid := c.Nodes[0].Connect(), sqltest.Run(conn, "SELECT pg_backend_pid()")
-		beforeKind(c, raftlog.OpFillPatch, func() {
+		beforeKind(c, raftlog.OpFillTree, func() {
 			sqltest.Expect(t, other, "SELECT pg_cancel_backend("+pid+")", "t")
 			synctest.Wait()
 		})
@@ -164,7 +163,7 @@ func TestCanceledPatchIsSwept(t *testing.T) {
 func TestLongRowsGoAheadInParts(t *testing.T) {
 	onWideTables(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
 		var longest atomic.Int64
-		c.Watch(func(e *raftlog.Entry) { longest.Store(max(longest.Load(), int64(staging.Size(e)))) })
+		c.Watch(func(e *raftlog.Entry) { longest.Store(max(longest.Load(), int64(e.SizeMax()))) })
 		sqltest.Expect(t, conn, "UPDATE heap SET filler = repeat(md5(id::text), 2000) WHERE id IN (1, 2, 900)", "")
 		sqltest.Expect(t, conn, "CREATE TABLE twin AS SELECT * FROM heap WHERE id < 9 OR id = 900", "")
 		for _, n := range c.Nodes {
@@ -183,7 +182,7 @@ func TestPatchBesideAConcurrentBuild(t *testing.T) {
 	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
 		writer := c.Nodes[0].Connect()
 		sqltest.Expect(t, writer, littleMemory, "")
-		beforeKind(c, raftlog.OpFillIndex, func() { sqltest.Expect(t, writer, "UPDATE t SET word = 'w' || id", "") })
+		beforeKind(c, raftlog.OpFillTree, func() { sqltest.Expect(t, writer, "UPDATE t SET word = 'w' || id", "") })
 		sqltest.Expect(t, conn, "CREATE UNIQUE INDEX CONCURRENTLY ON t (word)", "")
 		for _, n := range c.Nodes {
 			if sqltest.Expect(t, n.Connect(), "SELECT id FROM t WHERE word = 'w77'", "77"); grafts(n) != 1 {

@@ -3,36 +3,30 @@ package sqlfsm
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strconv"
 	"strings"
 
-	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/collate"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
 
-// An index that is built in short entries (docs/decisions/0054)
+// Data that go ahead of their entry (docs/decisions/0139)
 //
-// The client's node sorts the keys (Workspace.SortKeys). They come in pieces, into a table that no query knows, and the
-// entry of the statement makes that table the index (sqlite.Conn.AdoptIndex).
-//
-// Where the writers go on meanwhile the build is tracked. Before the keys are read, triggers begin to put each row that changes
-// into a second table, with the key that it had until then. The sort leaves out the rows that are there. So this holds once
-// all pieces have come: a row that is not in the second table has exactly its key in the first, and of a row that is, the first has
-// at most that old key. Catching up takes rows out of the second table, and the statement's entry does so for the last of them.
+// A build is some trees of records that no query knows. Short entries begin it and append records to it, and then one entry adopts it
+// or drops it. The records are the keys of an index (indexbuild.go), the content of tables (replace.go), or row changes (patch.go).
 
 // Build is the random number of a build.
 type Build uint64
 
 const buildPrefix = "polyreme_build_"
 
-func (b Build) keys() string    { return buildPrefix + strconv.FormatUint(uint64(b), 10) }
-func (b Build) changed() string { return b.keys() + "_changed" }
+// name is what the names of all its tables and triggers begin with.
+func (b Build) name() string      { return buildPrefix + strconv.FormatUint(uint64(b), 10) }
+func (b Build) tree(n int) string { return b.name() + "_" + strconv.Itoa(n) }
+func (b Build) parts() string     { return b.name() + "_parts" }
 
 // buildNamed returns the build that a table or a trigger belongs to.
 func buildNamed(name string) (b Build, ok bool) {
@@ -42,114 +36,36 @@ func buildNamed(name string) (b Build, ok bool) {
 	return Build(n), ok && err == nil
 }
 
-// trackers are the triggers of a tracked build. Those before a change have the old key, those after it a row that had none.
-var trackers = [...]struct{ name, when, row string }{
-	{"_delete", "BEFORE DELETE", "old"}, {"_update", "BEFORE UPDATE", "old"}, {"_updated", "AFTER UPDATE", "new"}, {"_inserted", "AFTER INSERT", "new"},
-}
-
-// trackedIn returns the builds whose triggers on some tables note the rows that change.
-func trackedIn(conn *sqlite.Conn, tables ...string) (builds []Build, err error) {
-	for _, table := range tables {
-		triggers, err := conn.Triggers(table)
-		if err != nil {
-			return nil, err
-		}
-		for _, name := range triggers {
-			if b, ok := buildNamed(name); ok && name == b.keys()+trackers[0].name {
-				builds = append(builds, b)
-			}
-		}
-	}
-	return builds, nil
-}
-
 // errBuildLost is for a build that was swept, or whose table was emptied or altered: its node has lost its locks.
 var errBuildLost = pgerr.New(pgerr.SerializationFailure, "could not serialize access due to an interrupted build of an index or a table").
 	WithHint("The transaction might succeed if retried.")
 
-// newIndex is an index that is being built.
-type newIndex struct {
-	indexed
-	name   string
-	unique bool
-}
+// Shape is the definition of the table that has a tree of a build.
+type Shape string
 
-func parseIndex(definition string) newIndex {
-	table, terms, where := sqlite.IndexTerms(definition)
-	name, unique := sqlite.IndexHead(definition)
-	return newIndex{indexed{table, terms, where}, name, unique}
-}
+// The shapes of trees whose columns do not matter. IndexShape makes the others.
+const (
+	RowsShape Shape = "(record)"                           // each record has a rowid
+	KeysShape Shape = "(record PRIMARY KEY) WITHOUT ROWID" // each record is a key
+)
 
-// query gives the keys and then the rowid of the rows that the index has and that meet a condition.
-func (i newIndex) query(condition string) string {
-	if i.where != "" {
-		condition += " AND (" + i.where + ")"
-	}
-	return "SELECT " + strings.Join(i.terms, ", ") + ", rowid FROM " + i.table + " NOT INDEXED WHERE " + condition
-}
-
-// duplicate is the raw error for a key that is there twice.
-func (i newIndex) duplicate(key []types.Value) error {
-	return &pgerr.Error{
-		Code: pgerr.UniqueViolation, Message: "UNIQUE constraint failed: index '" + i.name + "'", Schema: RawSchema,
-		Constraint: i.name, Detail: string(raftlog.AppendValues(nil, key[:len(i.terms)])),
-	}
-}
-
-// repeated joins n copies of a text, in which # stands for 1 to n.
-func repeated(text string, n int, separator string) string {
-	items := make([]string, n)
-	for i := range items {
-		items[i] = strings.ReplaceAll(text, "#", strconv.Itoa(i+1))
-	}
-	return strings.Join(items, separator)
-}
-
-// Track returns the operations that begin a tracked build of the index that a CREATE INDEX defines.
-func (b Build) Track(definition string) []raftlog.Operation {
-	i := parseIndex(definition)
-	operations := []raftlog.Operation{{
-		Kind: raftlog.OpExec, SQL: "CREATE TABLE " + b.changed() + " (" + repeated("k#", len(i.terms), ", ") + ", rid INTEGER PRIMARY KEY) WITHOUT ROWID",
-	}}
-	for _, t := range trackers {
-		row := i.query("rowid = old.rowid")
-		if t.row == "new" {
-			row = "VALUES (" + strings.Repeat("NULL, ", len(i.terms)) + "new.rowid)"
-		}
-		operations = append(operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: "CREATE TRIGGER " + b.keys() + t.name + " " + t.when + " ON " + i.table +
-			" WHEN NOT EXISTS (SELECT 1 FROM " + b.changed() + " WHERE rid = " + t.row + ".rowid) BEGIN INSERT INTO " + b.changed() + " " + row + "; END"})
+// Begin returns the operations that make an empty tree of each shape.
+func (b Build) Begin(shapes ...Shape) []raftlog.Operation {
+	operations := []raftlog.Operation{{Kind: raftlog.OpExec, SQL: "CREATE TABLE " + b.parts() + " (part)"}}
+	for n, shape := range shapes {
+		operations = append(operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: "CREATE TABLE " + b.tree(n) + " " + string(shape)})
 	}
 	return operations
 }
 
-// Begin returns the operation that makes the table for keys in an order that SortKeys has given.
-func (b Build) Begin(order []string) raftlog.Operation {
-	key := ""
-	columns := make([]string, len(order))
-	for n, clause := range order {
-		at := strings.LastIndexByte(clause, ' ')
-		columns[n] = "k" + strconv.Itoa(n+1) + " " + clause[:at]
-		key += "k" + strconv.Itoa(n+1) + clause[at:] + ", "
-	}
-	return raftlog.Operation{
-		Kind: raftlog.OpExec, SQL: "CREATE TABLE " + b.keys() + " (" + strings.Join(columns, ", ") + ", rid INTEGER, PRIMARY KEY (" + key + "rid)) WITHOUT ROWID",
-	}
+// Append returns the operation that stores a list of records (sqlite/records.go) at the end of the tree with a number.
+func (b Build) Append(tree int, list []byte) raftlog.Operation {
+	return raftlog.Operation{Kind: raftlog.OpFillTree, Stage: uint64(b), Params: []types.Value{types.IntValue(int64(tree)), types.BlobValue(list)}}
 }
 
-// Fill returns the operation that stores the keys of so many rows.
-func (b Build) Fill(keys []types.Value, rows int) raftlog.Operation {
-	return raftlog.Operation{Kind: raftlog.OpFillIndex, Stage: uint64(b), Params: keys, Sets: rows}
-}
-
-// CatchUp returns the operation that brings the keys of up to so many changed rows up to date. It counts them.
-func (b Build) CatchUp(definition string, rows int64) raftlog.Operation {
-	return raftlog.Operation{Kind: raftlog.OpCatchUpIndex, Stage: uint64(b), SQL: definition, Params: []types.Value{types.IntValue(rows)}}
-}
-
-// Adopt returns the operation that takes the place of a CREATE INDEX.
-func (b Build) Adopt(create raftlog.Operation, tracked bool) raftlog.Operation {
-	create.Kind, create.Stage, create.Params, create.Builds = raftlog.OpAdoptIndex, uint64(b), []types.Value{types.BoolValue(tracked)}, ""
-	return create
+// Part returns the operation that keeps the next bytes of a list which is too long for a short entry. Append has the end of that list.
+func (b Build) Part(bytes []byte) raftlog.Operation {
+	return raftlog.Operation{Kind: raftlog.OpKeepPart, Stage: uint64(b), Params: []types.Value{types.BlobValue(bytes)}}
 }
 
 // Drop returns the operation that drops whatever there is of the build.
@@ -179,241 +95,71 @@ func (s *Store) Builds(ctx context.Context) (builds []Build, err error) {
 // SchemaCookie returns a number that moves whenever the file gets other tables, also those that no catalog has.
 func (s *Store) SchemaCookie() uint32 { return s.parsed.Load().Newest() }
 
-// SortKeys gives take the keys of the index that a CREATE INDEX defines, in order, each with its rowid after it. It fails
-// where a unique one would have a key twice. tracked is the build if it is tracked, else 0.
-func (w *Workspace) SortKeys(definition string, tracked Build, take func(key []types.Value) error) (order []string, err error) {
-	if order, err = w.Conn.IndexOrder(definition); err != nil {
-		return nil, w.Err(err)
+// requireBuild fails for one that is not there any more.
+func (x *executor) requireBuild(b Build) error {
+	there, err := x.conn.HasTable(b.tree(0))
+	if !there {
+		return cmp.Or(err, error(errBuildLost))
 	}
-	i, condition := parseIndex(definition), "1"
-	if tracked != 0 {
-		if there, err := w.Conn.HasTable(tracked.changed()); !there {
-			return nil, cmp.Or(w.Err(err), error(errBuildLost))
-		}
-		condition = "rowid NOT IN (SELECT rid FROM " + tracked.changed() + ")"
+	return nil
+}
+
+var errMalformedTrees = pgerr.New(pgerr.ProtocolViolation, "an operation that replaces a table is malformed")
+
+// appendToBuild is OpKeepPart and OpFillTree.
+func (x *executor) appendToBuild(op *raftlog.Operation) error {
+	b, p := Build(op.Stage), op.Params
+	switch err := x.requireBuild(b); {
+	case err != nil:
+		return err
+	case op.Kind == raftlog.OpKeepPart && len(p) == 1:
+		return runWith(x.conn, "INSERT INTO "+b.parts()+" VALUES (?1)", p[0])
+	case op.Kind != raftlog.OpFillTree || len(p) != 2:
+		return errMalformedTrees
 	}
-	by, equal := abbreviation(i.terms[0], order[0]), make([]string, len(order))
-	for n, clause := range order {
-		by += strconv.Itoa(n+1) + " " + clause + ", "
-		equal[n] = "?" + strconv.Itoa(n+1) + " = ?" + strconv.Itoa(len(order)+n+1) + " " + clause[:strings.LastIndexByte(clause, ' ')]
-	}
-	rows, err := w.Conn.Prepare(i.query(condition) + " ORDER BY " + by + "rowid")
+	list, err := x.afterParts(b, p[1].Bytes)
 	if err != nil {
-		return nil, w.Err(err)
+		return err
 	}
-	defer rows.Close()
-	sameKeys := "SELECT 1 WHERE " + strings.Join(equal, " AND ")
-	key := make([]types.Value, len(order)+1)
-	var pair []types.Value // the key before, and then this one
+	return x.conn.AppendRecords(b.tree(int(p[0].Int64())), list)
+}
+
+// afterParts returns the parts that wait, followed by an end, and drops them.
+func (x *executor) afterParts(b Build, end []byte) (whole []byte, err error) {
+	parts, err := x.conn.Prepare("SELECT part FROM " + b.parts() + " ORDER BY rowid")
+	if err != nil {
+		return nil, err
+	}
+	defer parts.Release()
 	for {
-		if more, err := rows.Step(); err != nil || !more {
-			return order, w.Err(err)
-		}
-		for n := range key {
-			key[n] = rows.Column(n)
-		}
-		if i.unique {
-			if pair = append(pair, key[:len(order)]...); len(pair) > len(order) {
-				if same, err := queryRow(w.Conn, sameKeys, 1, pair...); err != nil {
-					return nil, w.Err(err)
-				} else if same != nil {
-					return nil, i.duplicate(pair)
-				}
-			}
-			pair = pair[:len(order)]
-			for n := range pair {
-				pair[n] = key[n].Clone()
-			}
-		}
-		if err := take(key); err != nil {
-			return nil, err
-		}
-	}
-}
-
-// abbreviation is a key to sort by before a text under a collation, "" before any other term. SQLite compares it much faster.
-func abbreviation(term, order string) string {
-	words := strings.Fields(order) // COLLATE, its name, and the direction
-	c := collate.Named(words[1])
-	if c == nil {
-		return ""
-	}
-	return builtin.Expand(builtin.AbbreviationSQL(c, true), []string{term}, nil, 0) + " COLLATE BINARY " + words[2] + ", "
-}
-
-// queryRow returns the first row of a query, nil if there is none.
-func queryRow(conn *sqlite.Conn, sql string, columns int, params ...types.Value) ([]types.Value, error) {
-	stmt, err := conn.Prepare(sql)
-	if err != nil {
-		return nil, err
-	}
-	defer stmt.Release()
-	if err := stmt.BindAll(params); err != nil {
-		return nil, err
-	}
-	return firstRow(stmt, columns)
-}
-
-// build runs an operation of a build.
-func (x *executor) build(op *raftlog.Operation, result *raftlog.StatementResult) (err error) {
-	b := Build(op.Stage)
-	if op.Kind == raftlog.OpDropBuild {
-		return cmp.Or(x.dropTrees(b), x.dropBuild(b, b.keys(), b.changed()))
-	}
-	if there, err := x.conn.AllowNullKeys(b.keys()); err != nil {
-		return err
-	} else if !there {
-		return errBuildLost
-	}
-	switch i := parseIndex(op.SQL); {
-	case op.Kind == raftlog.OpFillIndex && len(op.Params) >= max(op.Sets, 1):
-		return x.fill(b, op.Params, len(op.Params)/max(op.Sets, 1), result)
-	case len(op.Params) != 1 || len(i.terms) == 0:
-	case op.Kind == raftlog.OpCatchUpIndex:
-		result.Changed, err = x.catchUp(b, i, op.Params[0].Int64())
-		return err
-	case op.Kind == raftlog.OpAdoptIndex:
-		return x.adopt(b, i, op)
-	}
-	return pgerr.New(pgerr.ProtocolViolation, "an operation of an index build is malformed")
-}
-
-// fillValuesMax is how many values one statement of fill stores.
-const fillValuesMax = 200
-
-// fill stores keys that are in order, of so many values each. A statement takes several: within it SQLite stays at the end of the tree,
-// and does not search that for each.
-func (x *executor) fill(b Build, keys []types.Value, width int, result *raftlog.StatementResult) error {
-	for _, rows := range []int{max(1, fillValuesMax/width), 1} {
-		sets := len(keys) / (rows * width)
-		if sets == 0 {
-			continue
-		}
-		sql := "INSERT INTO " + b.keys() + " VALUES " + repeated("("+repeated("?", width, ", ")+")", rows, ", ")
-		if err := x.exec(&raftlog.Operation{Kind: raftlog.OpExec, SQL: sql, Params: keys[:sets*rows*width], Sets: sets}, result, false); err != nil {
-			return err
-		}
-		keys = keys[sets*rows*width:]
-	}
-	if len(keys) > 0 {
-		return pgerr.New(pgerr.ProtocolViolation, "an operation of an index build is malformed")
-	}
-	return nil
-}
-
-// insert is the statement that stores a key, which has so many values with its rowid.
-func (b Build) insert(values int) string {
-	return "INSERT INTO " + b.keys() + " VALUES (" + repeated("?#", values, ", ") + ")"
-}
-
-// whereKey is what follows SELECT or DELETE for a key of so many values, and its rowid.
-func (b Build) whereKey(values int) string {
-	return " FROM " + b.keys() + " WHERE " + repeated("k# IS ?#", values, " AND ") + " AND rid = ?" + strconv.Itoa(values+1)
-}
-
-// catchUp brings the keys of up to so many changed rows up to date, or of all for a negative number.
-func (x *executor) catchUp(b Build, i newIndex, most int64) (rows int64, err error) {
-	if builds, err := trackedIn(x.conn, i.table); err != nil {
-		return 0, err
-	} else if !slices.Contains(builds, b) {
-		return 0, errBuildLost
-	}
-	conn, n := x.conn, len(i.terms)
-	next, forget := "SELECT * FROM "+b.changed()+" ORDER BY rid LIMIT 1", "DELETE FROM "+b.changed()+" WHERE rid = ?1"
-	remove, present, insert := "DELETE"+b.whereKey(n), i.query("rowid = ?1"), b.insert(n+1)
-	taken := "SELECT 1 FROM " + b.keys() + " AS k WHERE " + repeated("k# = ?#", n, " AND ") +
-		" AND NOT EXISTS (SELECT 1 FROM " + b.changed() + " AS c WHERE c.rid = k.rid)"
-	for ; rows != most; rows++ {
-		old, err := queryRow(conn, next, n+1)
-		if old == nil {
-			return rows, err
-		} else if old[n].Kind != types.Int { // spoilBuilds
-			return rows, errBuildLost
-		}
-		if err := errors.Join(runWith(conn, remove, old...), runWith(conn, forget, old[n])); err != nil {
-			return rows, err
-		}
-		key, err := queryRow(conn, present, n+1, old[n])
-		if err != nil {
-			return rows, err
-		} else if key == nil {
-			continue
-		}
-		if i.unique {
-			if other, err := queryRow(conn, taken, 1, key[:n]...); err != nil {
-				return rows, err
-			} else if other != nil {
-				return rows, i.duplicate(key)
-			}
-		}
-		if err := runWith(conn, insert, key...); err != nil {
-			return rows, err
-		}
-	}
-	return rows, nil
-}
-
-// adopt is OpAdoptIndex. The conditions of its entry say that the keys are right. As a net beneath these it looks for the
-// keys of the first and the last row, which would show other values in a new column, or other numbers of new rows.
-func (x *executor) adopt(b Build, i newIndex, op *raftlog.Operation) error {
-	if op.Params[0].Bool() {
-		if _, err := x.catchUp(b, i, -1); err != nil {
-			return err
-		}
-		if err := x.dropBuild(b, b.changed()); err != nil {
-			return err
-		}
-		if _, err := x.conn.AllowNullKeys(b.keys()); err != nil {
-			return err
-		}
-	}
-	for _, end := range [...]string{"min", "max"} {
-		key, err := queryRow(x.conn, i.query("rowid = (SELECT "+end+"(rowid) FROM "+i.table+")"), len(i.terms)+1)
-		if err != nil {
-			return err
-		} else if key == nil {
-			continue
-		}
-		if found, err := queryRow(x.conn, "SELECT 1"+b.whereKey(len(i.terms)), 1, key...); err != nil {
-			return err
-		} else if found == nil {
-			return errBuildLost
-		}
-	}
-	return x.conn.AdoptIndex(b.keys(), op.SQL)
-}
-
-// dropBuild drops the triggers of a build and some of its tables, as far as they are there.
-func (x *executor) dropBuild(b Build, tables ...string) error {
-	for _, t := range trackers {
-		if err := x.conn.Exec("DROP TRIGGER IF EXISTS " + b.keys() + t.name); err != nil {
-			return err
-		}
-	}
-	for _, table := range tables {
-		there, err := x.conn.HasTable(table)
-		if there {
-			err = x.conn.UnlinkTables([]string{table})
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// spoilBuilds keeps the tracked builds of a table from ending well, before a change that their triggers cannot follow. Locks
-// allow that only for builds that have lost their client. If the table loses columns the triggers go, for they may name them.
-func (x *executor) spoilBuilds(table string, losesColumns bool) error {
-	builds, err := trackedIn(x.conn, table)
-	for _, b := range builds {
-		switch {
+		switch more, err := parts.Step(); {
 		case err != nil:
-		case losesColumns:
-			err = x.dropBuild(b)
+			return nil, err
+		case more:
+			whole = append(whole, parts.ColumnBytes(0)...)
+		case whole == nil:
+			return end, nil
 		default:
-			err = x.conn.Exec("REPLACE INTO " + b.changed() + " (rid) VALUES ('')")
+			return append(whole, end...), runWith(x.conn, "DELETE FROM "+b.parts())
 		}
 	}
-	return err
+}
+
+// dropBuild is OpDropBuild.
+func (x *executor) dropBuild(b Build) error {
+	return cmp.Or(x.dropTrees(b), x.untrack(b, b.name(), b.changed()))
+}
+
+// dropTrees drops the tables that Begin has made, if they are there.
+func (x *executor) dropTrees(b Build) error {
+	var tables []string
+	for {
+		there, err := x.conn.HasTable(b.tree(len(tables)))
+		if err != nil || !there && tables == nil {
+			return err
+		} else if !there {
+			return x.conn.UnlinkTables(append(tables, b.parts()))
+		}
+		tables = append(tables, b.tree(len(tables)))
+	}
 }

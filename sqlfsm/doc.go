@@ -45,7 +45,7 @@
 //	polyreme_applied           one row: index, term, configuration, clock, schema version
 //	polyreme_session           front-end nodes' sessions, by the log's clock
 //	polyreme_outcome           outcomes by raft index, for answers given again
-//	polyreme_stage             rows of transactions larger than one entry
+//	polyreme_stage             rows of transactions larger than one entry, up to format 6
 //	polyreme_sequence          the state of sequences
 //	polyreme_advisory          advisory locks: who has them, who waits; and who owns which
 //	                           schema of temporary relations

@@ -252,12 +252,16 @@ func (x *executor) run(session uint64, op *raftlog.Operation, result *raftlog.St
 		err = x.stageExec(session, op, result)
 	case raftlog.OpClearTables:
 		err = x.clearTables(op, result)
-	case raftlog.OpFillIndex, raftlog.OpCatchUpIndex, raftlog.OpAdoptIndex, raftlog.OpDropBuild:
-		err = x.build(op, result)
+	case raftlog.OpKeepPart, raftlog.OpFillTree:
+		err = x.appendToBuild(op)
+	case raftlog.OpDropBuild:
+		err = x.dropBuild(Build(op.Stage))
+	case raftlog.OpFillIndex, raftlog.OpCatchUpIndex, raftlog.OpAdoptIndex:
+		err = x.buildIndex(op, result)
 	case raftlog.OpVacateTables:
 		err = x.vacate(op, result)
-	case raftlog.OpKeepPart, raftlog.OpFillTree, raftlog.OpAdoptTrees:
-		err = x.replace(op)
+	case raftlog.OpAdoptTrees:
+		err = x.adoptTrees(op)
 	default:
 		err = x.exec(op, result, digest)
 	}

@@ -21,7 +21,7 @@ const (
 )
 
 // DiskNeed returns about how many bytes of the disk an entry takes at most while it is applied, and whether it adds
-// to the data. What the entry has staged must have been applied here.
+// to the data.
 func (s *Store) DiskNeed(ctx context.Context, e *raftlog.Entry) (bytes int64, adds bool, err error) {
 	var logged, built int64
 	adds = e.Grows
@@ -29,8 +29,8 @@ func (s *Store) DiskNeed(ctx context.Context, e *raftlog.Entry) (bytes int64, ad
 		op := &e.Operations[i]
 		logged += int64(op.SizeMax())
 		adds = adds || op.Verb != 0 || op.Builds != ""
-		if op.Kind == raftlog.OpStageExec && op.Verb != 0 || op.Builds != "" && e.Dirties == 0 {
-			n, err := s.builtBy(ctx, e, op)
+		if op.Builds != "" && e.Dirties == 0 {
+			n, err := s.builtBy(ctx, op)
 			if err != nil {
 				return 0, false, err
 			}
@@ -43,18 +43,14 @@ func (s *Store) DiskNeed(ctx context.Context, e *raftlog.Entry) (bytes int64, ad
 	return logged + 2*max(e.Dirties, logged+built), true, nil
 }
 
-// builtBy estimates the pages that an operation writes whose rows are not in its entry.
-func (s *Store) builtBy(ctx context.Context, e *raftlog.Entry, op *raftlog.Operation) (bytes int64, err error) {
+// builtBy estimates the pages that an operation writes for the rows of a table.
+func (s *Store) builtBy(ctx context.Context, op *raftlog.Operation) (bytes int64, err error) {
 	r, err := s.Reader(ctx)
 	if err != nil {
 		return 0, err
 	}
 	defer r.Release()
-	if op.Kind == raftlog.OpStageExec {
-		bytes, err = stagedPages(r.Conn, op.Stage, e.Writes)
-	} else {
-		bytes, err = builtPages(r.Conn, op)
-	}
+	bytes, err = builtPages(r.Conn, op)
 	return bytes, r.Err(err)
 }
 
@@ -85,20 +81,4 @@ func builtPages(conn *sqlite.Conn, op *raftlog.Operation) (int64, error) {
 		key, err = keyBytesGuessed, nil
 	}
 	return size.Rows * (key + rowOverhead), err
-}
-
-// stagedPages is for staged rows that go into one of some tables.
-func stagedPages(conn *sqlite.Conn, stage uint64, tables []uint32) (int64, error) {
-	indexes := 0
-	for _, oid := range tables {
-		size, err := sizeOf(conn, "t"+strconv.FormatUint(uint64(oid), 10))
-		if err != nil {
-			return 0, err
-		}
-		indexes = max(indexes, size.Indexes)
-	}
-	const halfEmpty = "3 / 2" // as the pages of an index are whose keys come in no order
-	rows := "length(data) + count * " + strconv.Itoa(rowOverhead)
-	keys := "min(" + rows + ", count * " + strconv.Itoa(keyBytesGuessed) + ") * " + strconv.Itoa(indexes) + " * " + halfEmpty
-	return conn.QueryInt64("SELECT sum(" + rows + " + " + keys + ") FROM polyreme_stage WHERE stage = " + strconv.FormatUint(stage, 10))
 }

@@ -3,6 +3,7 @@ package sqlfsm
 import (
 	"cmp"
 	"errors"
+	"math"
 	"slices"
 
 	"polyreme/pgsql/types"
@@ -10,89 +11,82 @@ import (
 	"polyreme/raftlog"
 )
 
-// Many changes to a few rows of large tables (docs/decisions/0076)
+// Row changes that go ahead of their entry (docs/decisions/0076)
 //
-// The row changes go ahead of their entry, into a table of a build. For the log, the entry then runs them all. But a node that has
-// been asked to has done that beforehand, and only switches to the pages that came of it (graft.go). Both ways must give the same
-// rows and cannot fail apart, so neither tests CHECK constraints or foreign keys: the transaction's workspace has.
+// They come into the one tree of a build, and the entry runs them. A patch has many changes to a few rows of large tables. A node
+// that has been asked to runs these beforehand, and its entry only switches to the pages that came of it (graft.go). Both ways must give
+// the same rows and cannot fail apart, so neither tests CHECK constraints or foreign keys: the transaction's workspace has.
+//
+// A patch also takes the row changes for which an entry has no room. That entry runs ranges of it between its other operations, and checks
+// foreign keys as any other does.
 
-// Patch is a build for that.
+// Patch is a build for that, or a range of its records.
 type Patch struct {
 	Build  Build
 	Tables []string // with those of inverted indexes
 	Before []byte   // for a graft: an encoded Entry with the DDL that comes before it in its own; nil for none
+	// First and Last number the records of a range, from 1 on (raftlog.PatchRanges). They are 0 for the whole build.
+	First, Last int64
 }
 
-// Begin returns the operations that make its tables.
-func (p Patch) Begin() []raftlog.Operation {
-	return []raftlog.Operation{p.Build.beginParts(), {Kind: raftlog.OpExec, SQL: "CREATE TABLE " + p.Build.tree(0) + " (record)"}}
-}
-
-// PatchRecord is how a patch keeps an OpChangeRow that runs under some settings.
-func PatchRecord(op raftlog.Operation, settings []raftlog.Setting) types.Value {
+// PatchRecord is the one value of the record in which a patch keeps an OpChangeRow that runs under some settings.
+func PatchRecord(format raftlog.Version, op raftlog.Operation, settings []raftlog.Setting) types.Value {
 	op.Statement, op.Expect = 0, nil
-	return types.BlobValue(raftlog.EncodeEntryAs(raftlog.Version6, &raftlog.Entry{Settings: settings, Operations: []raftlog.Operation{op}}))
+	return types.BlobValue(raftlog.EncodeEntryAs(format, &raftlog.Entry{Settings: settings, Operations: []raftlog.Operation{op}}))
 }
 
-// Fill returns the operation that stores the next records. The beginning of the first may have come as parts.
-func (p Patch) Fill(records []types.Value) raftlog.Operation {
-	return raftlog.Operation{Kind: raftlog.OpFillPatch, Stage: uint64(p.Build), Params: records}
-}
-
-// Apply returns the operation that changes the tables. It follows Vacate, and leaves any settings in force.
+// Apply returns the operation that changes the tables. It leaves the settings of the last record in force, and drops the build
+// unless the patch is a range. It has to follow Vacate if nodes may have a graft.
 func (p Patch) Apply() raftlog.Operation {
 	op := raftlog.Operation{Kind: raftlog.OpApplyPatch, Stage: uint64(p.Build)}
+	if p.Last != 0 {
+		op.Params = []types.Value{types.IntValue(p.First), types.IntValue(p.Last)}
+	}
 	for _, table := range p.Tables {
 		op.Params = append(op.Params, types.TextValue(table))
 	}
 	return op
 }
 
+// patchOf is the inverse of Apply.
+func patchOf(op *raftlog.Operation) Patch {
+	if p := op.Params; len(p) >= 2 && p[0].Kind == types.Int {
+		return Patch{Build: Build(op.Stage), First: p[0].Int64(), Last: p[1].Int64(), Tables: textsOf(p[2:])}
+	}
+	return Patch{Build: Build(op.Stage), Tables: textsOf(op.Params)}
+}
+
 // patch is OpFillPatch and OpApplyPatch.
 func (a *applier) patch(op *raftlog.Operation) error {
-	x, b := &a.executor, Build(op.Stage)
-	if there, err := x.conn.HasTable(b.tree(0)); err != nil || !there {
-		return cmp.Or(err, error(errBuildLost))
+	x := &a.executor
+	if err := x.requireBuild(Build(op.Stage)); err != nil {
+		return err
+	} else if op.Kind == raftlog.OpFillPatch {
+		return x.fillPatch(Build(op.Stage), op.Params)
 	}
-	if op.Kind == raftlog.OpFillPatch {
-		return x.fillPatch(b, op.Params)
-	}
-	switched, err := a.switchTo(b)
+	p := patchOf(op)
+	switched, err := a.switchTo(p.Build)
 	if !switched && err == nil {
 		ran := x.ran
 		x.ran = nil
-		err = x.runPatch(b, func() {})
+		err = x.runPatch(p, func() {})
 		x.ran = ran
 	}
-	for _, table := range textsOf(op.Params) { // whoever has to know of a write learns of it in the same way on all nodes
+	for _, table := range p.Tables { // whoever has to know of a write learns of it in the same way on all nodes
 		if err == nil {
 			err = x.exec(&raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM " + quote(table) + " WHERE 0"}, new(raftlog.StatementResult), false)
 		}
 	}
-	if err != nil {
+	if err != nil || p.Last != 0 {
 		return err
 	}
-	return x.dropTrees(b)
-}
-
-// fillPatch stores records.
-func (x *executor) fillPatch(b Build, records []types.Value) error {
-	if len(records) == 0 {
-		return errMalformedPatch
-	}
-	first, err := x.afterParts(b, records[0].Bytes)
-	if err != nil {
-		return err
-	}
-	records = append([]types.Value{types.BlobValue(first)}, records[1:]...)
-	fill := raftlog.Operation{Kind: raftlog.OpExec, SQL: "INSERT INTO " + b.tree(0) + " VALUES (?1)", Params: records, Sets: len(records)}
-	return x.exec(&fill, new(raftlog.StatementResult), false)
+	return x.dropTrees(p.Build)
 }
 
 var errMalformedPatch = pgerr.New(pgerr.ProtocolViolation, "a record of a patch is malformed")
 
-// runPatch runs the row changes that a build has, and calls after when each is done. Foreign keys are switched off.
-func (x *executor) runPatch(b Build, after func()) (err error) {
+// runPatch runs the row changes of a patch, and calls after when each is done.
+func (x *executor) runPatch(p Patch, after func()) (err error) {
 	if err := x.conn.Exec("PRAGMA ignore_check_constraints=ON"); err != nil {
 		return err
 	}
@@ -101,11 +95,14 @@ func (x *executor) runPatch(b Build, after func()) (err error) {
 			err = errors.Join(failure, err)
 		}
 	}()
-	records, err := x.conn.Prepare("SELECT record FROM " + b.tree(0) + " ORDER BY rowid")
+	records, err := x.conn.Prepare("SELECT record FROM " + p.Build.tree(0) + " WHERE rowid BETWEEN ?1 AND ?2 ORDER BY rowid")
 	if err != nil {
 		return err
 	}
 	defer records.Release()
+	if err := records.BindAll([]types.Value{types.IntValue(p.First), types.IntValue(cmp.Or(p.Last, math.MaxInt64))}); err != nil {
+		return err
+	}
 	var (
 		decoder  raftlog.Decoder
 		e        raftlog.Entry

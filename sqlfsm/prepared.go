@@ -302,14 +302,15 @@ func (p *Prepared) holder() raftlog.AdvisoryHolder {
 	return raftlog.AdvisoryHolder{Run: p.Xact, Session: p.Xact}
 }
 
-var errTooLargeToPrepare = pgerr.New(pgerr.ProgramLimitExceeded, "transaction is too large to be prepared").
+// ErrTooLargeToPrepare refuses a transaction whose changes the nodes would have to try again and again.
+var ErrTooLargeToPrepare = pgerr.New(pgerr.ProgramLimitExceeded, "transaction is too large to be prepared").
 	WithHint("It may change %d kB of rows, and may not empty a table as a whole.", preparedBytesMax>>10)
 
 // rehearse tries an entry, and returns the columns changes and reads.
 func (t *twoPhase) rehearse(e *raftlog.Entry) (result raftlog.Result, kept []types.Value, err error) {
 	log := &rowLog{digest: rowSHA, room: preparedBytesMax}
 	if t.format.Has(raftlog.PreparedLocks) {
-		log.refusal = errTooLargeToPrepare
+		log.refusal = ErrTooLargeToPrepare
 	}
 	t.executor.log = log
 	result, err = t.try(e)
@@ -333,7 +334,7 @@ func (t *twoPhase) rehearse(e *raftlog.Entry) (result raftlog.Result, kept []typ
 		ok = ok && steps <= preparedStepsMax && len(kept[1].Bytes) <= preparedBytesMax
 	}
 	if !ok {
-		result = failed(0, errTooLargeToPrepare)
+		result = failed(0, ErrTooLargeToPrepare)
 	}
 	return result, kept, err
 }

@@ -2,18 +2,16 @@ package sqlfsm
 
 import (
 	"slices"
-	"strconv"
 
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
 
 // Tables that are replaced in short entries (docs/decisions/0063)
 //
-// The records of a table and of its indexes come in pieces from the workspace that has them, into tables of a build that no
-// query knows. The entry of the transaction empties the real table, so that its DDL has no rows to go over, and ends by
+// The records of a table and of its indexes come in pieces from the workspace that has them, into the trees of a
+// build. The entry of the transaction empties the real table, so that its DDL has no rows to go over, and ends by
 // giving it these records (sqlite/records.go).
 
 // Replacement is a build for that.
@@ -23,24 +21,15 @@ type Replacement struct {
 	Trees  []sqlite.Tree // of the tables
 }
 
-func (b Build) tree(n int) string { return b.keys() + "_" + strconv.Itoa(n) }
-
-// Begin returns the operations that make a table for each tree.
-func (r *Replacement) Begin() []raftlog.Operation {
-	operations := []raftlog.Operation{r.Build.beginParts()}
+// Shapes are those of its trees.
+func (r *Replacement) Shapes() []Shape {
+	shapes := make([]Shape, len(r.Trees))
 	for n, t := range r.Trees {
-		shape := " (record)"
-		if t.Keyed {
-			shape = " (record PRIMARY KEY) WITHOUT ROWID"
+		if shapes[n] = RowsShape; t.Keyed {
+			shapes[n] = KeysShape
 		}
-		operations = append(operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: "CREATE TABLE " + r.Build.tree(n) + shape})
 	}
-	return operations
-}
-
-// Fill returns the operation that stores the next records of the tree with a number. Their beginning may have come as parts.
-func (r *Replacement) Fill(tree int, records []byte) raftlog.Operation {
-	return raftlog.Operation{Kind: raftlog.OpFillTree, Stage: uint64(r.Build), Params: []types.Value{types.IntValue(int64(tree)), types.BlobValue(records)}}
+	return shapes
 }
 
 // Vacate returns the operation that begins the entry of the transaction. tables are those that were there before it.
@@ -70,25 +59,13 @@ func (x *executor) vacate(op *raftlog.Operation, result *raftlog.StatementResult
 	return x.clearTables(op, result)
 }
 
-// replace is OpKeepPart, OpFillTree and OpAdoptTrees.
-func (x *executor) replace(op *raftlog.Operation) error {
+// adoptTrees is OpAdoptTrees.
+func (x *executor) adoptTrees(op *raftlog.Operation) error {
 	b, p := Build(op.Stage), op.Params
-	if there, err := x.conn.HasTable(b.tree(0)); err != nil {
+	if err := x.requireBuild(b); err != nil {
 		return err
-	} else if !there {
-		return errBuildLost
-	}
-	switch {
-	case op.Kind == raftlog.OpKeepPart && len(p) == 1:
-		return x.keepPart(b, p[0])
-	case op.Kind == raftlog.OpFillTree && len(p) == 2:
-		records, err := x.afterParts(b, p[1].Bytes)
-		if err != nil {
-			return err
-		}
-		return x.conn.AppendRecords(b.tree(int(p[0].Int64())), records)
-	case op.Kind != raftlog.OpAdoptTrees || len(p)%3 != 0:
-		return pgerr.New(pgerr.ProtocolViolation, "an operation that replaces a table is malformed")
+	} else if len(p)%3 != 0 {
+		return errMalformedTrees
 	}
 	var tables, from []string
 	var trees []sqlite.Tree
@@ -105,18 +82,4 @@ func (x *executor) replace(op *raftlog.Operation) error {
 		return errBuildLost
 	}
 	return x.dropTrees(b)
-}
-
-// dropTrees drops the tables that Replacement.Begin has made, if they are there.
-func (x *executor) dropTrees(b Build) error {
-	var tables []string
-	for {
-		there, err := x.conn.HasTable(b.tree(len(tables)))
-		if err != nil || !there && tables == nil {
-			return err
-		} else if !there {
-			return x.conn.UnlinkTables(append(tables, b.parts()))
-		}
-		tables = append(tables, b.tree(len(tables)))
-	}
 }

@@ -9,11 +9,12 @@ import (
 	"polyreme/raftlog"
 )
 
-// A transaction larger than one entry sends its rows ahead: OpStageAppend
-// entries keep them, encoded, in polyreme_stage under a number of its session,
-// and the last entry's OpStageExec runs its statement once for each row, or changes a row of its
-// table as OpChangeRow does. A workspace does the same. A row that is larger than an entry comes
-// in parts (OpStagePart). What is left behind ends with OpStageDiscard, with its session, or by age when sessions are expired.
+// The stages of format 6 and before, which no node writes any more
+//
+// A transaction larger than one entry has sent its rows ahead. OpStageAppend keeps them, encoded, in polyreme_stage under a number of its
+// session, and the last entry's OpStageExec runs its statement once for each row, or changes a row of its table as OpChangeRow does. A row
+// that is larger than an entry comes in parts (OpStagePart). What is left behind ends with OpStageDiscard, with its session, or by age
+// when sessions are expired.
 
 // stageAppend keeps the rows of an operation.
 func (a *applier) stageAppend(session uint64, op *raftlog.Operation) error {

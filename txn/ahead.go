@@ -12,6 +12,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/bulk"
 	"polyreme/txn/script"
 )
 
@@ -20,25 +21,23 @@ import (
 // Every node runs DDL from the log, where nobody can cancel it and all writes wait. So what goes over the rows of a large
 // table is done ahead, once the statement has its locks. It is tried in a workspace of its own, which has the newest state
 // and all that the transaction did: the state that the log will run it on. The checks that pass there are left out of the
-// statement, and the keys of its indexes go ahead of it (build.go). What is left (script.Ahead) goes its usual way. Its entry
+// statement, and the keys of its indexes go ahead of it (indexbuild.go). What is left (script.Ahead) goes its usual way. Its entry
 // says that the tables which the trial has read are unchanged.
 //
 // Where that cannot be done the statement stays as it was planned. If it writes for each row it runs in the workspace, and
 // COMMIT replaces the table (replace.go).
 
-// largeBytes is the size from which on tables count as large. A transaction with little memory has a lower one.
-func (t *Transaction) largeBytes() int64 { return min(1<<20, t.settings.WorkspaceBytes/256) }
-
 // trial is a statement that is tried ahead.
 type trial struct {
-	pieces
+	tx     *Transaction
+	sender bulk.Sender
 	portal *Portal
 	large  map[string]emit.Op // the operations that go over large tables, by their texts
 	done   script.Ahead
 
 	builds map[string]*build // those of large that make indexes
-	sorted []*build          // in the order in which keys has their pieces
-	keys   *spill.Spool
+	sorted []*build          // in the order in which they were sorted
+	keys   *spill.Spool      // has the content of all
 }
 
 // errNotAhead ends a trial which has failed for another reason than the rows of its tables. The usual way tells the client.
@@ -53,7 +52,7 @@ func (t *Transaction) workAhead(ctx context.Context, p *Portal) (err error) {
 	if err := t.reachIndex(ctx, max(t.index, t.admitted)); err != nil {
 		return err
 	}
-	r := &trial{pieces: pieces{tx: t}, portal: p, builds: map[string]*build{}}
+	r := &trial{tx: t, sender: t.sender(), portal: p, builds: map[string]*build{}}
 	if r.large, err = t.overLargeTables(ctx, p.Plan.Ops); err != nil {
 		return err
 	}

@@ -34,7 +34,7 @@
 //
 // A large transaction runs in the same ways, with its pages, its row changes and its deferred events in temporary files (spill.go,
 // pending.go). Its COMMIT sends the tables that it has changed much ahead of the entry, whole (replace.go), and of others the many
-// rows (patch.go).
+// rows (patch.go). All of that, the keys of new indexes, and row changes for which an entry has no room, travel by package bulk.
 //
 // SERIALIZABLE adds that what was read must be unchanged, too (serializable.go).
 //

@@ -12,9 +12,9 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/txn/bulk"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
-	"polyreme/txn/staging"
 )
 
 // send has the log decide the transaction as it is now.
@@ -56,18 +56,24 @@ func (t *Transaction) proposeUnderLocks(ctx context.Context) (result raftlog.Res
 		if !kept {
 			break
 		}
-		staged := staging.New(t.node.Log, t.random, t.Client.moment, t.settings.CommitTimeout)
-		e, err := t.entry(ctx, staged)
+		overflow := &bulk.Overflow{Sender: t.sender(), Format: t.node.Store.Version(), NewBuild: t.newBuild}
+		e, err := t.entry(ctx, overflow)
 		if err != nil {
-			staged.Close(false)
 			return result, err
 		}
 		last := len(e.Unchanged)
 		if len(t.locks.Items()) > 0 && t.script.Writes() {
 			e.Unchanged = append(e.Unchanged, standing)
 		}
-		result, err = t.proposeStaged(ctx, e, staged)
-		if staged.Close(err == nil && result.Status == raftlog.Applied); err != nil || result.Status != raftlog.Outdated || result.Statement != last {
+		if len(t.held) > 0 && e.SizeMax() > raftlog.EntryBytesMax { // statements cannot be split, but the rows that they change can
+			result = raftlog.Result{Status: raftlog.TooCostly}
+		} else if result, err = t.propose(ctx, e); err != nil {
+			return result, err
+		}
+		if result.Status != raftlog.Applied {
+			overflow.Discard(ctx)
+		}
+		if result.Status != raftlog.Outdated || result.Statement != last {
 			return result, err
 		}
 		t.node.Locks.Rejoin(ctx)
@@ -76,7 +82,7 @@ func (t *Transaction) proposeUnderLocks(ctx context.Context) (result raftlog.Res
 }
 
 // entry makes the log entry of the transaction. One that only read has none but for its id.
-func (t *Transaction) entry(ctx context.Context, staged *staging.Stages) (_ *raftlog.Entry, err error) {
+func (t *Transaction) entry(ctx context.Context, overflow *bulk.Overflow) (_ *raftlog.Entry, err error) {
 	s := t.script.ForLog()
 	if !s.Writes() {
 		return &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: s.Ending}, nil
@@ -115,26 +121,40 @@ func (t *Transaction) entry(ctx context.Context, staged *staging.Stages) (_ *raf
 			return nil, err
 		}
 	}
-	operations, last, err := s.Operations(t.allSettings, func(op *raftlog.Operation, add func(raftlog.Operation)) error {
-		return t.unlist(op, func(part *raftlog.Operation) error {
-			err := staged.Keep(ctx, part)
-			add(*part)
-			return err
-		})
-	}, t.node.Store.Stream().Captures)
+	var last int
+	if e.Operations, last, err = s.Operations(t.packing(ctx, overflow)); err == nil {
+		err = overflow.Finish(e, last)
+	}
 	if err != nil {
 		return nil, err
 	}
-	e.Operations = operations
 	script.AllowSteps(e)
 	after, err := t.onCommit(ctx, last)
 	if back := t.spareValues(ctx, last, e.ChangesSchema); len(back)+len(after)+len(s.Ending) > 0 {
-		e.Operations = slices.Concat(back, operations, after, s.Ending)
+		e.Operations = slices.Concat(back, e.Operations, after, s.Ending)
 	}
 	if err == nil && t.origin != nil {
 		err = t.addOrigin(e, last)
 	}
 	return e, err
+}
+
+// roomInLarge times the bytes of a large table is how much row changes an entry takes.
+const roomInLarge = 8
+
+// packing says how the script becomes an entry. A prepared transaction has to fit into that.
+func (t *Transaction) packing(ctx context.Context, overflow *bulk.Overflow) script.Packing {
+	p := script.Packing{Settings: t.allSettings, InOrder: t.node.Store.Stream().Captures, Unlist: t.unlist, Room: int(roomInLarge * t.largeBytes())}
+	if t.isPrepared() {
+		p.Room = raftlog.EntryBytesMax
+	}
+	p.Overflow = func(op *raftlog.Operation, settings []raftlog.Setting, follows bool) (raftlog.Operation, error) {
+		if t.isPrepared() {
+			return raftlog.Operation{}, sqlfsm.ErrTooLargeToPrepare
+		}
+		return overflow.Add(ctx, op, settings, follows)
+	}
+	return p
 }
 
 func (t *Transaction) allSettings(state *settings.State) []raftlog.Setting {
@@ -220,16 +240,4 @@ func (t *Transaction) fillsFrom(sequence uint32) bool {
 			return c.OwnedSequence == sequence || p.Catalog.IdentitySequence(table, c) == sequence
 		})
 	})
-}
-
-// proposeStaged proposes an entry. Row changes that are too many for it go ahead.
-func (t *Transaction) proposeStaged(ctx context.Context, e *raftlog.Entry, staged *staging.Stages) (raftlog.Result, error) {
-	if len(t.held) == 0 {
-		if err := staged.Shorten(ctx, e); err != nil {
-			return raftlog.Result{}, err
-		}
-	} else if staging.Size(e) > raftlog.EntryBytesMax { // statements cannot be split, but the rows that they change can
-		return raftlog.Result{Status: raftlog.TooCostly}, nil
-	}
-	return t.propose(ctx, e)
 }

@@ -3,6 +3,7 @@ package txn
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 
 	"polyreme/locks"
@@ -12,6 +13,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/sweep"
 	"polyreme/sqlfsm"
+	"polyreme/txn/bulk"
 	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
@@ -84,18 +86,29 @@ func concernsTables(stmt ast.Stmt) bool {
 }
 
 // sendPatch has the log keep the row changes of some tables, which take about so many bytes of pages. It returns nil if there are none.
-func (s *pieces) sendPatch(ctx context.Context, tables []uint32, dirties int64) (p *sqlfsm.Patch, err error) {
-	t, p := s.tx, new(sqlfsm.Patch)
+func (t *Transaction) sendPatch(ctx context.Context, sender *bulk.Sender, tables []uint32, dirties int64) (p *sqlfsm.Patch, err error) {
+	p = new(sqlfsm.Patch)
 	if p.Tables, err = t.storedTables(ctx, tables, t.script.Steps); err != nil || p.Tables == nil {
 		return nil, err
 	}
 	if p.Build, err = t.newBuild(ctx); err != nil {
 		return nil, err
 	}
-	if _, err := s.propose(ctx, &raftlog.Entry{ChangesSchema: true, Grows: true, Dirties: dirties, Operations: p.Begin()}); err != nil {
+	changes, err := sender.BeginChanges(ctx, p.Build, t.node.Store.Version(), dirties)
+	for i := 0; err == nil && i < len(t.script.Steps); i++ {
+		st := t.script.Steps[i]
+		settings := t.entrySettings(st.Settings, false)
+		err = st.Each(func(op *raftlog.Operation) error {
+			if !slices.Contains(p.Tables, op.Table) {
+				return nil
+			}
+			return changes.Add(op, settings)
+		})
+	}
+	if err != nil {
 		return nil, err
 	}
-	return p, s.sendRecords(ctx, *p)
+	return p, changes.Flush()
 }
 
 // graft has all nodes get ready for the patch of the script.
@@ -103,8 +116,11 @@ func (t *Transaction) graft(ctx context.Context, p sqlfsm.Patch) error {
 	if t.script.Replaced.PatchPlace > 0 {
 		ddl := t.script.BeforePatch()
 		e := &raftlog.Entry{Moment: t.moment, Settings: t.entrySettings(ddl.Steps[0].Settings, true)}
+		withoutLists := script.Packing{
+			Settings: t.allSettings, Room: math.MaxInt, Unlist: func(*raftlog.Operation, func(*raftlog.Operation) error) error { return nil },
+		}
 		var err error
-		if e.Operations, _, err = ddl.Operations(t.allSettings, func(*raftlog.Operation, func(raftlog.Operation)) error { return nil }, false); err != nil {
+		if e.Operations, _, err = ddl.Operations(withoutLists); err != nil {
 			return err
 		}
 		p.Before = raftlog.EncodeEntryAs(raftlog.Version6, e)
@@ -114,42 +130,4 @@ func (t *Transaction) graft(ctx context.Context, p sqlfsm.Patch) error {
 	}
 	t.node.Graft(ctx, p, t.index)
 	return context.Cause(ctx)
-}
-
-// sendRecords sends those of a patch, in pieces.
-func (s *pieces) sendRecords(ctx context.Context, p sqlfsm.Patch) error {
-	t := s.tx
-	var records []types.Value
-	var bytes int64
-	flush := func() (err error) {
-		if len(records) == 0 {
-			return nil
-		}
-		if records[0].Bytes, err = s.sendParts(ctx, p.Build, records[0].Bytes); err == nil { // a long one is alone
-			_, err = s.proposePiece(ctx, p.Fill(records))
-		}
-		records, bytes = nil, 0
-		return err
-	}
-	for _, st := range t.script.Steps {
-		settings := t.entrySettings(st.Settings, false)
-		err := st.EachPart(t.largeBytes(), func(op *raftlog.Operation) error {
-			if !slices.Contains(p.Tables, op.Table) {
-				return nil
-			}
-			record := sqlfsm.PatchRecord(*op, settings)
-			size := int64(len(record.Bytes))
-			if bytes+size > t.largeBytes() {
-				if err := flush(); err != nil {
-					return err
-				}
-			}
-			records, bytes = append(records, record), bytes+size
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return flush()
 }

@@ -11,8 +11,8 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
-	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/bulk"
 	"polyreme/txn/script"
 )
 
@@ -25,21 +25,6 @@ import (
 //
 // The entry checks no foreign key. The workspace has, and the transaction has the locks that keep them true. So it has the
 // condition that its node has not been without locks at any time.
-
-const (
-	// longInLarge times the bytes of a large table is the work from which on an entry takes too long.
-	longInLarge = 4
-	// pagesFactor times that is the size of the changed pages from which on it does, too, however few the rows.
-	pagesFactor = 8
-	// A table is replaced if that is no more than copyFactor times the work of its changes, or if these can be no patch.
-	copyFactor = 8
-	// entryWork is what a row counts for in each tree that it enters or leaves, besides its bytes.
-	entryWork = 64
-	// postingWork is what each of its keys counts for in an inverted index, which a trigger computes and stores.
-	postingWork = 4 * entryWork
-)
-
-func (t *Transaction) longBytes() int64 { return longInLarge * t.largeBytes() }
 
 // replaceTables has those go ahead that the entry would take long for, and leaves the rest in the script.
 func (t *Transaction) replaceTables(ctx context.Context) error {
@@ -64,11 +49,12 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 		}
 	}
 	onlyDeletes := t.script.Weights().OnlyDelete()
-	if a.patched == nil && !onlyDeletes {
-		t.script.FreeRows(a.whole) // the records take as much room again
+	if a.Patched == nil && !onlyDeletes {
+		t.script.FreeRows(a.Whole) // the records take as much room again
 	}
-	r := &replacement{pieces: pieces{tx: t}, sentAhead: a, records: t.ownSpace().NewSpool(0)}
-	defer r.records.Close()
+	file, sender := t.ownSpace().NewSpool(0), t.sender()
+	defer file.Close()
+	r := &replacement{tx: t, sentAhead: a, content: bulk.NewContent(file)}
 	if err := r.read(ctx); err != nil {
 		return t.workspaceFailed(ctx, err)
 	}
@@ -79,8 +65,8 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	dirties := t.space.Dirties()
 	t.closeSpace() // its state would keep the pieces in the WAL
 	var patch *sqlfsm.Patch
-	if err = r.send(ctx); err == nil {
-		patch, err = r.sendPatch(ctx, r.patched, dirties)
+	if err = r.send(ctx, &sender); err == nil {
+		patch, err = t.sendPatch(ctx, &sender, r.Patched, dirties)
 	}
 	if pgerr.Code(err) == pgerr.DiskFull && onlyDeletes { // a long entry needs less room, and may use the reserve
 		return t.move(ctx)
@@ -102,17 +88,17 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	return t.move(ctx)
 }
 
-// sentAhead are the tables that go ahead of an entry whole, and those that get a patch.
+// sentAhead are the tables that go ahead of an entry.
 type sentAhead struct {
-	whole, patched []uint32
-	place          int // of the patch
+	bulk.Choice
+	place int // of the patch
 	// slots is the state in which the database had no replication slot; 0 if it has one.
 	slots raftlog.Index
 }
 
 // tables returns both in order, nil for none.
 func (a sentAhead) tables() []uint32 {
-	return slices.Sorted(slices.Values(slices.Concat(a.whole, a.patched)))
+	return slices.Sorted(slices.Values(slices.Concat(a.Whole, a.Patched)))
 }
 
 // existing are those of some tables that others know.
@@ -133,58 +119,28 @@ func (t *Transaction) worthSendingAhead(ctx context.Context) (a sentAhead, err e
 	if err != nil {
 		return a, err
 	}
-	const partsMax = 64 // a smaller part of what is long is not worth it
-	var larger []uint32 // than their changes, by far
 	if index := t.node.Store.AppliedIndex(); !t.node.Store.Stream().Captures {
 		a.slots = index
 	}
-	// The change stream needs each row that has changed, and a table that is replaced shows none.
-	decoded := func(table uint32) bool { return a.slots == 0 && lastChanged(t.script.Steps, table) != nil }
-	works := map[uint32]int64{}
+	sizes := bulk.Sizes{Dirties: t.space.Dirties(), Large: t.largeBytes()}
 	for _, name := range slices.Sorted(maps.Keys(weights)) {
-		table, ok := sqlfsm.TableOID(name)
-		size, err := t.space.SizeOf(name)
+		oid, ofUser := sqlfsm.TableOID(name)
+		if !ofUser {
+			continue
+		}
+		table := bulk.Table{OID: oid, Changes: weights[name], Streamed: a.slots == 0 && lastChanged(t.script.Steps, oid) != nil}
+		if table.Size, err = t.space.SizeOf(name); err == nil {
+			table.Postings, err = t.postings(cat.RelationByOID(oid), &table.Size)
+		}
 		if err != nil {
 			return a, err
 		}
-		postings, err := t.postings(cat.RelationByOID(table), &size)
-		if err != nil {
-			return a, err
-		}
-		w := weights[name]
-		work := w.Bytes + w.Rows()*(entryWork*int64(1+size.Indexes)+postingWork*postings)
-		if w.Builds {
-			work += size.Bytes
-		}
-		switch works[table] = work; {
-		case !ok || work < t.longBytes()/partsMax:
-		case size.Bytes > copyFactor*work || decoded(table):
-			larger = append(larger, table)
-		default:
-			a.whole = append(a.whole, table)
-		}
+		sizes.Tables = append(sizes.Tables, table)
 	}
-	a.place = t.patchPlace(slices.Concat(larger, slices.DeleteFunc(t.existing(a.whole), t.locks.BarsWriters))) // lockReplaced may add these
-	for _, table := range larger {
-		if t.canPatch(table, a.place) {
-			a.patched = append(a.patched, table)
-		} else if works[table] >= t.longBytes() && !decoded(table) {
-			a.whole = append(a.whole, table)
-		}
-	}
-	short := func(tables []uint32) bool {
-		var sum int64
-		for _, table := range tables {
-			sum += works[table]
-		}
-		return sum < t.longBytes()
-	}
-	if short(a.whole) {
-		a.whole = nil
-	}
-	if scattered := a.whole == nil && t.space.Dirties() > pagesFactor*t.longBytes(); short(a.patched) && !scattered {
-		a.patched = nil
-	}
+	a.Choice = bulk.Choose(sizes, func(c bulk.Choice) func(uint32) bool {
+		a.place = t.patchPlace(slices.Concat(c.Patched, slices.DeleteFunc(t.existing(c.Whole), t.locks.BarsWriters))) // lockReplaced may add these
+		return func(table uint32) bool { return t.canPatch(table, a.place) }
+	})
 	return a, nil
 }
 
@@ -217,12 +173,12 @@ func (t *Transaction) lockReplaced(ctx context.Context, a *sentAhead) error {
 	if _, err := t.request(ctx, locks.Request{Items: items, Patience: t.settings.CommitTimeout}); err != nil {
 		return err
 	}
-	for _, table := range slices.DeleteFunc(t.existing(a.whole), t.locks.BarsWriters) {
+	for _, table := range slices.DeleteFunc(t.existing(a.Whole), t.locks.BarsWriters) {
 		// It must not wait for that lock: a build may be waiting for the others.
 		alone := locks.Request{Items: []locks.Item{locks.OnTable(table, locks.ShareUpdateExclusive)}, Wait: locks.Fail, Patience: t.settings.CommitTimeout}
 		switch g, err := t.request(ctx, alone); {
 		case g.Outcome == locks.Busy:
-			a.whole, a.patched = slices.DeleteFunc(a.whole, func(other uint32) bool { return other == table }), append(a.patched, table)
+			a.Whole, a.Patched = slices.DeleteFunc(a.Whole, func(other uint32) bool { return other == table }), append(a.Patched, table)
 		case err != nil:
 			return err
 		}
@@ -233,10 +189,9 @@ func (t *Transaction) lockReplaced(ctx context.Context, a *sentAhead) error {
 // replacement is the content of some tables on its way to the log.
 type replacement struct {
 	sqlfsm.Replacement
-	pieces
 	sentAhead
-	records *spill.Spool // the pieces of all trees
-	counts  []int        // of these, for each
+	tx      *Transaction
+	content *bulk.Content
 }
 
 // storedTables returns the names that some tables and their inverted indexes have in SQLite. One that the transaction has dropped has none.
@@ -254,18 +209,16 @@ func (t *Transaction) storedTables(ctx context.Context, tables []uint32, steps [
 // read takes the content of the whole tables out of the workspace.
 func (r *replacement) read(ctx context.Context) (err error) {
 	t := r.tx
-	if r.Tables, err = t.storedTables(ctx, r.whole, nil); err != nil || r.Tables == nil {
+	if r.Tables, err = t.storedTables(ctx, r.Whole, nil); err != nil || r.Tables == nil {
 		return err
 	}
 	if r.Trees, err = t.space.Conn.Trees(r.Tables); err != nil || r.Trees == nil {
 		return err
 	}
-	r.counts = make([]int, len(r.Trees))
-	full := func(bytes, records int) bool { return int64(bytes+records*keyOverhead) >= t.largeBytes() }
+	full := func(bytes, records int) bool { return bulk.Full(bytes, records, t.largeBytes()) }
 	for n, tree := range r.Trees {
-		err := t.space.Conn.ReadRecords(tree, full, func(list []byte) error {
-			r.counts[n]++
-			return cmp.Or(context.Cause(ctx), r.records.Append(list))
+		err := t.space.Conn.ReadRecords(tree, full, func(list []byte, records int) error {
+			return cmp.Or(context.Cause(ctx), r.content.Add(bulk.List{Tree: n, Records: records, Bytes: list}))
 		})
 		if err != nil {
 			return err
@@ -279,12 +232,12 @@ func (r *replacement) read(ctx context.Context) (err error) {
 func (r *replacement) inScript() (*script.Replaced, error) {
 	t, tables := r.tx, r.tables()
 	replaced := &script.Replaced{Tables: tables, Conditions: []raftlog.Condition{t.standing}}
-	if r.slots != 0 && r.whole != nil {
+	if r.slots != 0 && r.Whole != nil {
 		replaced.Conditions = append(replaced.Conditions, raftlog.Condition{Relation: raftlog.SlotsRelation, Index: r.slots})
 	}
 	var old []string
 	for _, table := range t.existing(tables) {
-		if slices.Contains(r.whole, table) {
+		if slices.Contains(r.Whole, table) {
 			old = append(old, catalog.TablePhysical(table))
 		}
 		replaced.Conditions = append(replaced.Conditions, raftlog.Condition{Relation: table, Index: t.space.Index})
@@ -299,28 +252,12 @@ func (r *replacement) inScript() (*script.Replaced, error) {
 }
 
 // send has the log store the content.
-func (r *replacement) send(ctx context.Context) error {
+func (r *replacement) send(ctx context.Context, sender *bulk.Sender) error {
 	if r.Trees == nil {
 		return nil
 	}
-	// What some disk has no room for is refused now, and not when it has taken the room of other writes.
-	if _, err := r.propose(ctx, &raftlog.Entry{ChangesSchema: true, Grows: true, Dirties: r.records.Size() / 2, Operations: r.Begin()}); err != nil {
+	if err := sender.Begin(ctx, r.Build.Begin(r.Shapes()...), r.content.Bytes/2); err != nil {
 		return err
 	}
-	lists := r.records.NewReader(0, int(r.tx.largeBytes()))
-	for n, count := range r.counts {
-		for range count {
-			list, _, err := lists.Next()
-			if err == nil {
-				list, err = r.sendParts(ctx, r.Build, list)
-			}
-			if err == nil {
-				_, err = r.proposePiece(ctx, r.Fill(n, list))
-			}
-			if err != nil {
-				return err
-			}
-		}
-	}
-	return nil
+	return r.content.Each(func(list bulk.List) error { return sender.Append(ctx, r.Build, list.Tree, list.Bytes) })
 }

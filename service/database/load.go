@@ -16,6 +16,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm"
+	"polyreme/txn/bulk"
 )
 
 // Loading a database that was restored (docs/decisions/0057)
@@ -131,23 +132,35 @@ func (r *Registry) sendFile(ctx context.Context, database uint32, d *restore.Dat
 		return err
 	}
 	r.disks.Done(info.Size())
-	for offset, last := int64(0), raftlog.Index(0); offset < info.Size(); {
+	sender := bulk.Sender{Log: loadLog{r.First}}
+	for offset := int64(0); offset < info.Size(); {
 		piece := make([]byte, min(loadPieceBytes, info.Size()-offset))
 		if _, err := d.Key.File(f, atrest.Pages).ReadAt(piece, offset); err != nil {
 			return err
 		}
-		result, index, err := r.First.Log.Propose(ctx, &raftlog.Entry{Costly: true, Grows: true, Operations: []raftlog.Operation{{
-			Kind: raftlog.OpLoad, Params: []types.Value{types.IntValue(int64(database)), types.IntValue(offset), types.BlobValue(piece)},
-		}}})
-		if err != nil {
+		params := []types.Value{types.IntValue(int64(database)), types.IntValue(offset), types.BlobValue(piece)}
+		if _, err := sender.Piece(ctx, raftlog.Operation{Kind: raftlog.OpLoad, Params: params}); err != nil {
 			return err
-		} else if result.Status != raftlog.Applied {
-			return result.Unexpected()
 		}
-		r.First.AwaitFollowers(ctx, last)
-		offset, last = offset+int64(len(piece)), index
+		offset += int64(len(piece))
 		progress(restore.Progress{Phase: "load", Done: offset, Total: info.Size()})
 	}
+	return nil
+}
+
+// loadLog implements bulk.Log.
+type loadLog struct{ first *Database }
+
+func (l loadLog) Apply(ctx context.Context, e *raftlog.Entry) (raftlog.Result, raftlog.Index, error) {
+	result, index, err := l.first.Log.Propose(ctx, e)
+	if err == nil && result.Status != raftlog.Applied {
+		err = result.Unexpected()
+	}
+	return result, index, err
+}
+
+func (l loadLog) AwaitNodes(ctx context.Context, index raftlog.Index) error {
+	l.first.AwaitFollowers(ctx, index)
 	return nil
 }
 

@@ -84,11 +84,6 @@ func (w within) admit(ctx context.Context, e *raftlog.Entry) (bytes int64, err e
 	if err := w.file.Vouch(e); err != nil {
 		return 0, err
 	}
-	if slices.ContainsFunc(e.Operations, func(op raftlog.Operation) bool { return op.Kind == raftlog.OpStageExec }) {
-		if err := w.CatchUp(ctx); err != nil {
-			return 0, txn.Failure(ctx, err)
-		}
-	}
 	bytes, adds, err := w.file.DiskNeed(ctx, e)
 	if err != nil {
 		return 0, txn.Failure(ctx, err)

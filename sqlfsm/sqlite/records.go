@@ -72,7 +72,7 @@ func (f *pages) withCursor(root uint32, write int32, use func(cursor uintptr)) {
 }
 
 // ReadRecords gives take those of a tree in order, as lists that end when they are full. Each is valid for the call.
-func (c *Conn) ReadRecords(t Tree, full func(bytes, records int) bool, take func(list []byte) error) error {
+func (c *Conn) ReadRecords(t Tree, full func(bytes, records int) bool, take func(list []byte, records int) error) error {
 	f := &pages{Conn: c}
 	var list []byte
 	f.withCursor(t.root, 0, func(cursor uintptr) {
@@ -88,7 +88,7 @@ func (c *Conn) ReadRecords(t Tree, full func(bytes, records int) bool, take func
 			list = f.appendPayload(binary.AppendVarint(binary.AppendUvarint(list, uint64(size)), rowid), cursor, size)
 			rc := cursorNext(f.tls, cursor, 0)
 			if last = rc == lib.SQLITE_DONE; f.err == nil && (last || f.check(rc) && full(len(list), records)) {
-				f.err, list, records = take(list), list[:0], 0
+				f.err, list, records = take(list, records), list[:0], 0
 			}
 		}
 	})

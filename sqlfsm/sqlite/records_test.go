@@ -1,8 +1,13 @@
 package sqlite
 
 import (
+	"bytes"
+	"math"
 	"slices"
+	"strings"
 	"testing"
+
+	"polyreme/pgsql/types"
 )
 
 func TestTreesAreAdopted(t *testing.T) {
@@ -18,7 +23,7 @@ func TestTreesAreAdopted(t *testing.T) {
 		name, shape := "new_"+tree.Name, map[bool]string{false: "(r)", true: "(r PRIMARY KEY) WITHOUT ROWID"}[tree.Keyed]
 		mustExec(t, to, "CREATE TABLE "+name+shape)
 		names = append(names, name)
-		must(t, from.ReadRecords(tree, func(bytes, _ int) bool { return bytes > 50_000 }, func(list []byte) error {
+		must(t, from.ReadRecords(tree, func(bytes, _ int) bool { return bytes > 50_000 }, func(list []byte, _ int) error {
 			if first == nil {
 				first = slices.Clone(list)
 			}
@@ -40,4 +45,41 @@ func TestTreesAreAdopted(t *testing.T) {
 	mustExec(t, to, "COMMIT")
 	wantRows(t, to, "ok", "PRAGMA integrity_check")
 	wantSums(t, to, from)
+}
+
+// The records of some values are those that SQLite makes itself.
+func TestRecordsOfValues(t *testing.T) {
+	values := []types.Value{{}, types.FloatValue(1.5), types.TextValue(""), types.TextValue(strings.Repeat("long", 5000)), types.BlobValue([]byte{0, 1})}
+	for _, n := range []int64{0, 1, 127, 32767, 1<<23 - 1, math.MaxInt32, 1<<47 - 1, math.MaxInt64 - 1} {
+		values = append(values, types.IntValue(n), types.IntValue(n+1), types.IntValue(^n), types.IntValue(^n-1))
+	}
+	conn := openFile(t, tempPath(t))
+	mustExec(t, conn, "BEGIN")
+	for _, width := range []int{1, len(values), 123, 124, 125, 126, 127} { // From about 127 on, the size of the header takes two bytes.
+		row, columns := append(slices.Clone(values), make([]types.Value, 100)...)[:width], make([]string, width)
+		for i := range columns {
+			columns[i] = "c" + strings.Repeat("x", i)
+		}
+		mustExec(t, conn, "DROP TABLE IF EXISTS t; CREATE TABLE t ("+strings.Join(columns, ", ")+")")
+		insert, err := conn.Prepare("INSERT INTO t VALUES (?" + strings.Repeat(", ?", width-1) + ")")
+		must(t, err)
+		must(t, insert.BindAll(row))
+		_, err = insert.Step()
+		insert.Close()
+		must(t, err)
+		trees, err := conn.Trees([]string{"t"})
+		must(t, err)
+		var want []byte
+		must(t, conn.ReadRecords(trees[0], func(int, int) bool { return false }, func(list []byte, _ int) error {
+			want = slices.Clone(list)
+			return nil
+		}))
+		got := AppendRecord(nil, 1, row)
+		if !bytes.Equal(got, want) {
+			t.Errorf("%d values: a record of %d bytes, want %d", width, len(got), len(want))
+		}
+		if again := RecordValues(slices.Concat(got, got)); !slices.EqualFunc(again, slices.Concat(row, row), types.Value.Identical) {
+			t.Errorf("%d values: two records have %d, or others", width, len(again))
+		}
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 )
@@ -64,34 +65,44 @@ func (t *Script) Values() (all map[uint32][]int64) {
 	return all
 }
 
-// Keep gives add operations that fit an entry, in the place of one that is spilled or listed.
-type Keep func(op *raftlog.Operation, add func(raftlog.Operation)) error
+// Packing says how a script becomes the operations of an entry.
+type Packing struct {
+	// Settings gives those that a statement needs, where they are others than those before it.
+	Settings func(*settings.State) []raftlog.Setting
+	// InOrder has the changes of different tables keep their order, as consumers of the change stream need it.
+	InOrder bool
+	// Unlist gives do the parts of an operation whose rows are a list in a file. Each is valid for the call.
+	Unlist func(op *raftlog.Operation, do func(*raftlog.Operation) error) error
+	// Room is up to how many bytes the entry takes row changes. Overflow takes the others, and returns the operation that runs them.
+	// With follows that operation takes the place of the one which it has returned before.
+	Room     int
+	Overflow func(op *raftlog.Operation, settings []raftlog.Setting, follows bool) (raftlog.Operation, error)
+}
 
-// Operations are those of the entry. carried gives the settings that a statement needs, where they are others than those
-// before it. With inOrder the changes of different tables keep their order, as consumers of the change stream need it. last is the number of all
-// that have none of their own.
-func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting, keep Keep, inOrder bool) (operations []raftlog.Operation, last int, err error) {
-	listed := func(op raftlog.Operation) bool { return op.Listed }
-	if first := t.Steps[0]; len(t.Steps) == 1 && first.Form == Statement && first.Sequences == nil && t.Replaced == nil && !first.KeysOff() && !slices.ContainsFunc(first.Operations, listed) {
+// Operations are those of the entry. last is the number of all that have none of their own.
+func (t *Script) Operations(p Packing) (operations []raftlog.Operation, last int, err error) {
+	hasRows := func(op raftlog.Operation) bool { return op.Listed || op.Kind == raftlog.OpChangeRow }
+	if first := t.Steps[0]; len(t.Steps) == 1 && first.Form == Statement && first.Sequences == nil && t.Replaced == nil && !first.KeysOff() && !slices.ContainsFunc(first.Operations, hasRows) {
 		return slices.Clone(first.Operations), t.numbered, nil
 	}
-	w, under := newWriter(t.numbered), t.Steps[0].Settings
-	if w.inOrder = inOrder; t.Replaced != nil {
+	w := &packer{writer: newWriter(t.numbered), Packing: p, under: t.Steps[0].Settings}
+	w.Room -= t.statementBytes()
+	if w.inOrder = p.InOrder; t.Replaced != nil {
 		w.share(t.Replaced.Opening...)
 	}
 	for i, st := range t.Steps {
 		if r := t.Replaced; r != nil && r.Patch != nil && r.PatchPlace == i {
 			w.share(r.Patch...)
-			w.add(sqlfsm.ChangeSettings(w.shared, carried(under)))
+			w.add(sqlfsm.ChangeSettings(w.shared, p.Settings(w.under)))
 		}
-		if under != st.Settings && (st.AsksSettings() || !slices.Equal(under.Replayed, st.Settings.Replayed)) {
-			under = st.Settings
-			w.add(sqlfsm.ChangeSettings(w.shared, carried(under)))
+		if w.under != st.Settings && (st.AsksSettings() || !slices.Equal(w.under.Replayed, st.Settings.Replayed)) {
+			w.under = st.Settings
+			w.add(sqlfsm.ChangeSettings(w.shared, p.Settings(w.under)))
 		}
 		if st.KeysOff() {
 			w.share(raftlog.Operation{Kind: raftlog.OpUncheck})
 		}
-		if err := w.step(st, keep); err != nil {
+		if err := w.step(st); err != nil {
 			return nil, 0, err
 		}
 		// SQLite prepares all its statements anew after each switch, so the keys stay off between two such steps.
@@ -106,6 +117,82 @@ func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting, kee
 		w.share(sqlfsm.Notify(w.notified))
 	}
 	return w.operations, w.shared, nil
+}
+
+// statementBytes is about the size of the operations in memory that change no rows. These have to be in the entry.
+func (t *Script) statementBytes() (bytes int) {
+	for _, st := range t.Steps {
+		for i := range st.Operations {
+			if op := &st.Operations[i]; op.Kind != raftlog.OpChangeRow {
+				bytes += op.SizeMax()
+			}
+		}
+	}
+	return bytes
+}
+
+// packer is the writer of an entry.
+type packer struct {
+	*writer
+	Packing
+	under      *settings.State // that are in force
+	copied     int             // bytes that it has taken from files
+	overflowed int             // how many operations the entry had after the last row change that overflowed
+}
+
+func (w *packer) step(st *Step) error {
+	if st.Form == Statement {
+		w.flushSequences()
+	}
+	fromFile := func(op *raftlog.Operation) error { return w.put(st, *op, true) }
+	err := st.Spilled.Each(fromFile)
+	for i := 0; err == nil && i < len(st.Operations); i++ {
+		if op := &st.Operations[i]; op.Listed {
+			err = w.Unlist(op, fromFile)
+		} else {
+			err = w.put(st, *op, false)
+		}
+	}
+	for _, op := range st.Sequences {
+		w.sequences[op.Params[0].Int64()] = op
+	}
+	w.notified = append(w.notified, st.Notified...)
+	return err
+}
+
+// put gives an operation of a step its place. The values of one from a file are valid for the call.
+func (w *packer) put(st *Step, op raftlog.Operation, fromFile bool) error {
+	if st.Form != Statement {
+		op.Statement = w.shared
+	}
+	size, changesRows := op.SizeMax(), op.Kind == raftlog.OpChangeRow
+	if changesRows && size > w.Room {
+		return w.overflow(&op)
+	} else if changesRows || fromFile {
+		w.Room -= size
+	}
+	if fromFile {
+		if w.copied += size; w.copied > raftlog.EntryBytesMax {
+			return pgerr.New(pgerr.ProgramLimitExceeded, "the transaction has too many statements").WithHint("Split it into smaller ones.")
+		}
+		op.Params, op.Expect = slices.Clone(op.Params), slices.Clone(op.Expect)
+		for i := range op.Params {
+			op.Params[i] = op.Params[i].Clone()
+		}
+	}
+	w.add(op)
+	return nil
+}
+
+func (w *packer) overflow(op *raftlog.Operation) error {
+	follows := w.overflowed > 0 && w.overflowed == len(w.operations)
+	run, err := w.Overflow(op, w.Settings(w.under), follows)
+	if run.Statement = op.Statement; follows {
+		w.operations = w.operations[:w.overflowed-1]
+	}
+	w.add(run)
+	w.overflowed = len(w.operations)
+	return err
 }
 
 // writer makes few operations of many steps.
@@ -129,29 +216,6 @@ func (w *writer) share(operations ...raftlog.Operation) {
 		op.Statement = w.shared
 		w.add(op)
 	}
-}
-
-func (w *writer) step(st *Step, keep Keep) error {
-	add := func(op raftlog.Operation) { w.share(op) }
-	if st.Form == Statement {
-		w.flushSequences()
-		add = w.add
-	}
-	if err := st.Spilled.Each(func(op *raftlog.Operation) error { return keep(op, add) }); err != nil {
-		return err
-	}
-	for i, op := range st.Operations {
-		if !op.Listed {
-			add(op)
-		} else if err := keep(&st.Operations[i], add); err != nil {
-			return err
-		}
-	}
-	for _, op := range st.Sequences {
-		w.sequences[op.Params[0].Int64()] = op
-	}
-	w.notified = append(w.notified, st.Notified...)
-	return nil
 }
 
 // add appends an operation, or joins it to the last change of its table that has the same text: only

@@ -76,10 +76,10 @@ func TestScriptChangesSettings(t *testing.T) {
 	asks.Effects = effect.AsksSettings
 	wrote(&s, asks, name)
 	var under []*settings.State
-	all, _, _ := s.Operations(func(state *settings.State) []raftlog.Setting {
+	all, _, _ := s.Operations(Packing{Settings: func(state *settings.State) []raftlog.Setting {
 		under = append(under, state)
 		return nil
-	}, nil, false)
+	}})
 	if len(all) != 6 || all[1].SQL == "write" || all[4].SQL == "write" || !slices.Equal(under, []*settings.State{other, name}) {
 		t.Errorf("%d operations, settings changed %d times", len(all), len(under))
 	}

@@ -94,24 +94,11 @@ func (st *Step) ChangesSchema() bool {
 // Operates tells whether the step has operations.
 func (st *Step) Operates() bool { return len(st.Operations) > 0 || !st.Spilled.Empty() }
 
-// EachPart gives take the row changes of the step in order, as operations of about so many bytes at most. Each is valid for the call.
-func (st *Step) EachPart(bytes int64, take func(*raftlog.Operation) error) error {
-	split := func(op *raftlog.Operation) error {
-		if op.Kind != raftlog.OpChangeRow {
-			return nil
-		}
-		part, width := *op, len(op.Params)/op.Sets
-		for part.Params = range slices.Chunk(op.Params, width*max(int(int64(op.Sets)*bytes/int64(op.SizeMax())), 1)) {
-			part.Sets = len(part.Params) / width
-			if err := take(&part); err != nil {
-				return err
-			}
-		}
-		return nil
-	}
-	err := st.Spilled.Each(split)
+// Each gives take the operations of the step in order. Each is valid for the call.
+func (st *Step) Each(take func(*raftlog.Operation) error) error {
+	err := st.Spilled.Each(take)
 	for i := 0; err == nil && i < len(st.Operations); i++ {
-		err = split(&st.Operations[i])
+		err = take(&st.Operations[i])
 	}
 	return err
 }

@@ -2,17 +2,18 @@ package txn
 
 import (
 	"context"
-	"time"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
+	"polyreme/txn/bulk"
 	"polyreme/txn/script"
 )
 
-// The client's part of an index that is built in short entries (sqlfsm/build.go)
+// The client's part of an index that is built in short entries (sqlfsm/indexbuild.go)
 //
 // The trial of the statement sorts the keys into a temporary file, and then lets its state go.
 
@@ -22,8 +23,6 @@ const (
 	// changeBytes is what catching up with one row counts for in a piece: it reads and writes at random.
 	changeBytes = 256
 	changesMin  = 16 // that a piece catches up with
-	// dropLimit bounds how long a statement that has failed tries to drop its builds.
-	dropLimit = 2 * time.Second
 )
 
 // build is an index of a trial.
@@ -32,10 +31,8 @@ type build struct {
 	definition string // its CREATE INDEX
 	index      uint32
 	table      *catalog.Relation
-	order      []string // of its keys
-	pieces     []int    // the rows of each, in trial.keys
-	rows       int64
-	bytes      int64 // of all pieces
+	shape      sqlfsm.Shape // of its tree
+	keys       *bulk.Content
 }
 
 // BuildPhase is what a build is doing.
@@ -60,7 +57,7 @@ type BuildProgress struct {
 func (c *Client) Building() *BuildProgress { return c.building.Load() }
 
 func (r *trial) report(b *build, phase BuildPhase, done int64) {
-	r.tx.building.Store(&BuildProgress{Table: b.table.OID, Index: b.index, Concurrently: b.Tracked, Phase: phase, Rows: b.rows, Done: done})
+	r.tx.building.Store(&BuildProgress{Table: b.table.OID, Index: b.index, Concurrently: b.Tracked, Phase: phase, Rows: b.keys.Records, Done: done})
 }
 
 // beginBuild makes an operation one of the trial's builds. One whose table others may write to is tracked from now on.
@@ -94,7 +91,7 @@ func (r *trial) beginBuild(ctx context.Context, op emit.Op) (err error) {
 		return err
 	}
 	defer release()
-	if _, err := r.propose(ctx, e); err != nil {
+	if _, _, err := r.sender.Log.Apply(ctx, e); err != nil {
 		return err
 	}
 	return t.reachIndex(ctx, t.index)
@@ -108,65 +105,36 @@ func (r *trial) betweenPatches(ctx context.Context, b *build) (release func(), e
 	return func() { t.locks.Cut(before) }, t.lockCommitting(ctx, b.table.OID)
 }
 
-// sort keeps the keys that the index has in the trial's workspace, as pieces.
-func (r *trial) sort(ctx context.Context, b *build) (err error) {
-	t := r.tx
+// sort keeps the keys that the index has in the trial's workspace.
+func (r *trial) sort(ctx context.Context, b *build) error {
+	t, tracked := r.tx, b.Build
+	b.keys, r.sorted = bulk.NewContent(r.keys), append(r.sorted, b)
 	r.report(b, Sorting, 0)
 	t.watcher.Begin(ctx, t.space.Conn)
 	defer t.watcher.End()
-	var piece []byte
-	rows, tracked := 0, b.Build
-	flush := func() error {
-		err := r.keys.Append(piece)
-		b.bytes += int64(len(piece))
-		b.pieces, b.rows, piece, rows = append(b.pieces, rows), b.rows+int64(rows), piece[:0], 0
-		return err
-	}
 	if !b.Tracked {
 		tracked = 0
 		r.keepsUnchanged(b.table.OID)
 	}
-	b.order, err = t.space.SortKeys(b.definition, tracked, func(key []types.Value) error {
-		switch piece, rows = raftlog.AppendValues(piece, key), rows+1; {
-		case len(piece) > keyBytesMax:
+	lister := bulk.Lister{PieceBytes: t.largeBytes() / piecesInLarge, Take: func(list bulk.List) error {
+		if len(list.Bytes) > keyBytesMax {
 			return errNotAhead
-		case int64(len(piece)+rows*keyOverhead) >= t.largeBytes()/piecesInLarge:
-			return flush()
 		}
-		return nil
-	})
+		return b.keys.Add(list)
+	}}
+	order, err := t.space.SortKeys(b.definition, tracked, func(key []types.Value) error { return lister.Add(0, key...) })
 	if err != nil {
 		return t.workspaceFailed(ctx, err)
-	} else if rows > 0 {
-		err = flush()
 	}
-	r.sorted = append(r.sorted, b)
-	return err
+	b.shape = sqlfsm.IndexShape(order)
+	return lister.Flush()
 }
 
 // sendKeys has the log build the indexes that were sorted.
 func (r *trial) sendKeys(ctx context.Context) error {
-	pieces := r.keys.NewReader(0, int(r.tx.largeBytes()))
 	for _, b := range r.sorted {
-		// An index that some disk has no room for is refused now, and not when it has taken the room of other writes.
-		begin := &raftlog.Entry{ChangesSchema: true, Grows: true, Dirties: b.bytes, Operations: []raftlog.Operation{b.Build.Begin(b.order)}}
-		if _, err := r.propose(ctx, begin); err != nil {
+		if err := r.load(ctx, b); err != nil {
 			return err
-		}
-		var done int64
-		for _, rows := range b.pieces {
-			r.report(b, Loading, done)
-			piece, _, err := pieces.Next()
-			keys := make([]types.Value, rows*(len(b.order)+1))
-			if err == nil {
-				_, err = raftlog.DecodeValues(piece, keys)
-			}
-			if err == nil {
-				_, err = r.proposePiece(ctx, b.Build.Fill(keys, rows))
-			}
-			if done += int64(rows); err != nil {
-				return err
-			}
 		}
 		if err := r.catchUp(ctx, b); err != nil {
 			return err
@@ -176,18 +144,38 @@ func (r *trial) sendKeys(ctx context.Context) error {
 	return nil
 }
 
+// load sends the keys of a build.
+func (r *trial) load(ctx context.Context, b *build) error {
+	begin, asRecords := b.Build.Begin(b.shape), r.tx.node.Store.Version().Has(raftlog.IndexRecords)
+	if !asRecords {
+		begin = b.Build.BeginKeys(b.shape)
+	}
+	if err := r.sender.Begin(ctx, begin, b.keys.Bytes); err != nil {
+		return err
+	}
+	var done int64
+	return b.keys.Each(func(list bulk.List) error {
+		r.report(b, Loading, done)
+		if done += int64(list.Records); asRecords {
+			return r.sender.Append(ctx, b.Build, list.Tree, list.Bytes)
+		}
+		_, err := r.sender.Piece(ctx, b.Build.AppendKeys(list.Bytes, list.Records))
+		return err
+	})
+}
+
 // catchUp follows the writers of a tracked build until they leave less than a piece. Where they stay ahead for as many rows as the
 // table had, twice over, it keeps patches out. After as many again it leaves the rest to the statement's entry.
 func (r *trial) catchUp(ctx context.Context, b *build) error {
 	rows := max(r.tx.largeBytes()/piecesInLarge/changeBytes, changesMin)
-	patience := 2*b.rows + rows*rows
+	patience := 2*b.keys.Records + rows*rows
 	for done := int64(0); b.Tracked && done < 2*patience; done += rows {
-		r.report(b, CatchingUp, b.rows)
+		r.report(b, CatchingUp, b.keys.Records)
 		release, err := r.betweenPatches(ctx, b)
 		if err != nil {
 			return err
 		}
-		result, err := r.proposePiece(ctx, b.Build.CatchUp(b.definition, rows))
+		result, err := r.sender.Piece(ctx, b.Build.CatchUp(b.definition, rows))
 		if err != nil || len(result.Statements) > 0 && result.Statements[0].Changed < rows {
 			return err
 		} else if done < patience {
@@ -200,11 +188,9 @@ func (r *trial) catchUp(ctx context.Context, b *build) error {
 // dropTracked drops the tracked builds of a trial that has failed. The leader would, too, but until then an expression
 // that has failed for a row would keep that row from being mended.
 func (r *trial) dropTracked(ctx context.Context) {
-	ctx, done := context.WithTimeout(context.WithoutCancel(ctx), dropLimit)
-	defer done()
 	for _, b := range r.builds {
 		if b.Tracked {
-			_, _ = r.propose(ctx, &raftlog.Entry{ChangesSchema: true, Operations: []raftlog.Operation{b.Build.Drop()}})
+			r.sender.Drop(ctx, b.Build)
 		}
 	}
 }

@@ -1,0 +1,90 @@
+package sqlite
+
+import (
+	"encoding/binary"
+	"math"
+
+	"polyreme/pgsql/types"
+)
+
+// Lists of records that are made of values, and not read from a tree (records.go)
+
+// AppendRecord adds the record of some values to a list. rowid is 0 for a tree that has none.
+func AppendRecord(list []byte, rowid int64, values []types.Value) []byte {
+	header, body := 0, 0
+	for i := range values {
+		serial := serialType(&values[i])
+		header, body = header+varintSize(serial), body+serialSize(serial)
+	}
+	header += varintSize(uint64(header + varintSize(uint64(header)))) // The size of the header counts itself.
+	list = appendVarint(binary.AppendVarint(binary.AppendUvarint(list, uint64(header+body)), rowid), uint64(header))
+	for i := range values {
+		list = appendVarint(list, serialType(&values[i]))
+	}
+	for i := range values {
+		switch v := &values[i]; v.Kind {
+		case types.Int:
+			for shift := 8 * (serialSize(serialType(v)) - 1); shift >= 0; shift -= 8 {
+				list = append(list, byte(v.Int64()>>shift))
+			}
+		case types.Float:
+			list = binary.BigEndian.AppendUint64(list, math.Float64bits(v.Float64()))
+		case types.Text, types.Blob:
+			list = append(list, v.Bytes...)
+		}
+	}
+	return list
+}
+
+// RecordValues returns the values of all records of a list that AppendRecord has made. They alias the list.
+func RecordValues(list []byte) (values []types.Value) {
+	for len(list) > 0 {
+		size, n := binary.Uvarint(list)
+		_, m := binary.Varint(list[n:])
+		r, v := recordReader{record: list[n+m:][:size]}, types.Value{}
+		for r.next(&v) {
+			values = append(values, v)
+		}
+		list = list[n+m+int(size):]
+	}
+	return values
+}
+
+// serialType returns the shortest one that has a value.
+func serialType(v *types.Value) uint64 {
+	const float, zero, blob, text = 7, 8, 12, 13
+	switch v.Kind {
+	case types.Int:
+		n := v.Int64()
+		if n == 0 || n == 1 {
+			return zero + uint64(n)
+		}
+		serial := uint64(1)
+		for max(n, ^n)>>(8*serialSize(serial)-1) != 0 {
+			serial++
+		}
+		return serial
+	case types.Float:
+		return float
+	case types.Text:
+		return text + 2*uint64(len(v.Bytes))
+	case types.Blob:
+		return blob + 2*uint64(len(v.Bytes))
+	}
+	return 0
+}
+
+// varintSize is the length of a number of a record's header, which has less than 56 bits.
+func varintSize(n uint64) (size int) {
+	for size = 1; n >= 0x80; n >>= 7 {
+		size++
+	}
+	return size
+}
+
+func appendVarint(dst []byte, n uint64) []byte {
+	for shift := 7 * (varintSize(n) - 1); shift > 0; shift -= 7 {
+		dst = append(dst, byte(n>>shift)|0x80)
+	}
+	return append(dst, byte(n)&0x7f)
+}
