@@ -162,3 +162,20 @@ func TestLargeWithChangesATableThatTheStatementReads(t *testing.T) {
 		sqltest.Expect(t, conn, "SELECT sum(n) FROM many WHERE word LIKE '%x'", "-500500")
 	})
 }
+
+// The keys of a large write wait until it ends, and are then stored in their order. Nobody may miss them meanwhile, or after a failure.
+func TestPostponedKeysAreNotMissed(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, _ *sqltest.Cluster, conn *pgconn.PgConn) {
+		sqltest.Expect(t, conn, `CREATE TABLE k (id int PRIMARY KEY, n int); CREATE INDEX ON k (n); SET enable_seqscan = off;
+			CREATE FUNCTION counted(id int) RETURNS int LANGUAGE plpgsql AS $$
+				BEGIN IF id % 700 = 0 THEN ASSERT (SELECT count(*) FROM k WHERE n >= 0) = id - 1; END IF; RETURN id % 10; END $$`, "")
+		const sevens = "SELECT count(*) FROM k WHERE n = 7"
+		sqltest.Expect(t, conn, "BEGIN; INSERT INTO k SELECT id, counted(id) FROM generate_series(1, 3000) id;"+sevens, "300")
+		sqltest.Expect(t, conn, "SAVEPOINT s; UPDATE k SET n = 7 + 0 / (id - 2500)", "ERROR 22012")
+		sqltest.Expect(t, conn, "ROLLBACK TO s; UPDATE k SET n = 7, id = least(id, 2500)", "ERROR 23505")
+		sqltest.Expect(t, conn, "ROLLBACK TO s;"+sevens, "300")
+		sqltest.Expect(t, conn, `WITH gone AS (DELETE FROM k WHERE id <= 2000 RETURNING id)
+			INSERT INTO k SELECT id - 1, 7 FROM gone ON CONFLICT (id) DO NOTHING;`+sevens, "2100")
+		sqltest.Expect(t, conn, "COMMIT;"+sevens, "2100")
+	})
+}

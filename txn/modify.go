@@ -221,6 +221,9 @@ type Upserting struct {
 func (t *Transaction) Upsert(ctx context.Context, p *Portal, try func(*Upserting) error) error {
 	defer t.aside()()
 	w, err := t.writingPart(ctx, p)
+	if err == nil {
+		err = t.StoreKeys(ctx) // for Find
+	}
 	if err != nil {
 		return err
 	}

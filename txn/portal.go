@@ -33,6 +33,8 @@ type Portal struct {
 	Sparing bool
 	// Earlier, of a part that writes rows, is how many its statement has written before.
 	Earlier int
+	// Continues tells that its statement has more such parts. Their keys then wait for the indexes until StoreKeys, or until a query starts.
+	Continues bool
 	// Planned, unless it is nil, is what the executor runs for the plan's query.
 	Planned *planner.Query
 

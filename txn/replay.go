@@ -173,7 +173,7 @@ func (r *replayer) spilled(ctx context.Context, st *script.Step) error {
 	}
 	t.space.Conn.PostponeKeys()
 	err := r.operations(ctx, st, st.Spilled.Each)
-	return cmp.Or(err, t.storeKeys(ctx))
+	return cmp.Or(err, t.StoreKeys(ctx))
 }
 
 // tryStep does in the workspace what a step has done on another state, all of it or nothing.

@@ -116,11 +116,17 @@ func (w *writing) record(ctx context.Context) (result raftlog.StatementResult, e
 	t := w.tx
 	w.finder, w.inParts = t.finder(w.portal), false
 	w.step.Spilled, w.step.Tables = script.Spilled{}, nil
-	result, w.changes, err = t.record(ctx, w.step, w.source(), func(part sqlfsm.Changes) error {
+	if w.portal.Continues {
+		t.space.Conn.PostponeKeys()
+	}
+	result, w.changes, err = t.recordRows(ctx, w.step, w.source(), func(part sqlfsm.Changes) error {
 		w.inParts = true
 		return cmp.Or(w.finder.Part(part), t.spillRows(w.step, part))
 	})
-	return result, err
+	if err == nil && w.portal.Continues {
+		return result, nil
+	}
+	return result, cmp.Or(err, t.StoreKeys(ctx))
 }
 
 // finder returns what finds the locks of the rows that the statement of p changes.
@@ -137,7 +143,13 @@ func (w *writing) source() source {
 
 // record runs operations under the session's environment, and returns what they did to rows. Where that is too much for
 // the memory, it is the rest of what part was given.
-func (t *Transaction) record(ctx context.Context, st *script.Step, operations source, part func(sqlfsm.Changes) error) (result raftlog.StatementResult, changes sqlfsm.Changes, err error) {
+func (t *Transaction) record(ctx context.Context, st *script.Step, operations source, part func(sqlfsm.Changes) error) (raftlog.StatementResult, sqlfsm.Changes, error) {
+	result, changes, err := t.recordRows(ctx, st, operations, part)
+	return result, changes, cmp.Or(err, t.StoreKeys(ctx))
+}
+
+// recordRows is record, but the keys of many rows may still wait afterwards.
+func (t *Transaction) recordRows(ctx context.Context, st *script.Step, operations source, part func(sqlfsm.Changes) error) (result raftlog.StatementResult, changes sqlfsm.Changes, err error) {
 	t.equipSession(t.space, st.Catalog)
 	t.space.Deferred = t.deferredKeys(st.Catalog)
 	t.space.Record(int(t.rowsBytes()), part)
@@ -152,7 +164,7 @@ func (t *Transaction) record(ctx context.Context, st *script.Step, operations so
 	if failure != nil { // it may have come too late to end the operation
 		t.loseWorkspace()
 	}
-	return result, changes, cmp.Or(failure, err, t.storeKeys(ctx))
+	return result, changes, cmp.Or(failure, err)
 }
 
 // spillRows gives a step a part of what it does.

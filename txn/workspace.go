@@ -141,8 +141,8 @@ func (t *Transaction) runEach(ctx context.Context, st *script.Step, operations s
 	return result, err
 }
 
-// storeKeys ends sqlite.Conn.PostponeKeys, if there still is a workspace.
-func (t *Transaction) storeKeys(ctx context.Context) error {
+// StoreKeys ends sqlite.Conn.PostponeKeys, if there still is a workspace.
+func (t *Transaction) StoreKeys(ctx context.Context) error {
 	if t.space == nil || !t.space.Conn.PostponesKeys() {
 		return nil
 	}
@@ -164,6 +164,9 @@ func (t *Transaction) running(st *script.Step) (done func()) {
 
 // query starts the query of p in the workspace.
 func (t *Transaction) query(ctx context.Context, p *Portal, host exec.Host) (*resultset.Query, error) {
+	if err := t.StoreKeys(ctx); err != nil { // The executor reads the indexes without SQLite's knowledge.
+		return nil, err
+	}
 	s := t.space
 	t.equipSession(s, p.Plan.Catalog)
 	rows, err := t.open(ctx, p, s.Conn, s.Env, host)

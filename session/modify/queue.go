@@ -19,6 +19,7 @@ type queue struct {
 	unwritten  txn.Unwritten
 	waiting    []event
 	bytes      int64
+	continues  bool  // they are written because they are many
 	written    int   // how many rows have left it
 	failure    error // of a write; the statement fails by it, whatever a function has made of it
 	failedLine int   // of COPY: the number of that row, or -1 if it is not known
@@ -29,6 +30,8 @@ const (
 	togetherShare = 128
 	// upsertsMax is how many rows of ON CONFLICT are written together.
 	upsertsMax = 2048
+	// manyRows is from how many rows of one change on it pays to sort their keys, with those of the rows that follow.
+	manyRows = 16
 )
 
 // hold adds a row to the queue.
@@ -39,6 +42,8 @@ func (r *run) hold(e event) error {
 	e.order = len(r.waiting)
 	r.waiting, r.bytes = append(r.waiting, e), r.bytes+types.Footprint(e.frame)
 	if r.bytes > r.tx.Settings().WorkspaceBytes/togetherShare || e.Upsert != plan.NoPart && len(r.waiting) >= upsertsMax {
+		r.continues = true
+		defer func() { r.continues = false }()
 		return r.flush()
 	}
 	return nil
@@ -96,7 +101,9 @@ func (r *run) writing(part, rows int) *txn.Portal {
 
 // write gives the transaction some rows of a change.
 func (r *run) write(of *plan.RowChange, rows []plans.Row) error {
-	err := r.tx.Change(r.ctx, r.writing(of.Write, len(rows)), of, rows)
+	p := r.writing(of.Write, len(rows))
+	p.Continues = r.continues && len(rows) >= manyRows
+	err := r.tx.Change(r.ctx, p, of, rows)
 	if sqlfsm.RowDiffers(err) && r.tx.Writes() != r.writes {
 		verb := strings.ToLower(of.Event.Operation()) + "d"
 		if of.Merges {
