@@ -65,6 +65,47 @@ func TestUpdatedRowsAreReadAnew(t *testing.T) {
 	sqltest.Expect(t, block, "COMMIT; SELECT sum(n) FROM account", "10600")
 }
 
+// Where neither a view nor a row read anew will do, a long block imports what others have changed. It moves only each time that it has grown by a part.
+func TestLongBlocksImportChanges(t *testing.T) {
+	const rounds = 150
+	for name, k := range map[string]struct{ sql, want string }{
+		"a function":        {"SELECT twice(n) FROM child WHERE id = @", "2"},
+		"a stable function": {"SELECT newest() - id FROM child WHERE id = @", "1000"},
+		"an inverted index": {"SELECT count(*) FROM heap WHERE tags && '{@}'", "2"},
+		"a new parent":      {"INSERT INTO child SELECT -@, max(id), 0 FROM parent RETURNING parent - @", "1000"},
+		"a cascade":         {"DELETE FROM parent WHERE id = @; SELECT count(*) FROM child WHERE parent = @", "0"},
+		"a new row":         {"UPDATE heap SET n = n + 1 WHERE n = -@ RETURNING n + @", "1"},
+		"a changed key":     {"UPDATE child SET n = n + 1 WHERE id = @ RETURNING code", "new@"},
+		"DDL":               {"CREATE TABLE t@ (); SELECT n FROM child WHERE id = @", "1"},
+		"a sequence":        {"SELECT last_value - @ FROM counter, twice(0)", "0"},
+		"a rollback":        {"SAVEPOINT s; SELECT FROM child WHERE twice(id) = 0 AND id = @; ROLLBACK TO s; SELECT twice(n) FROM child WHERE id = @", "2"},
+	} {
+		c := sqltest.Start(t, 1)
+		block, other := c.Nodes[0].Connect(), c.Nodes[0].Connect()
+		sqltest.Expect(t, other, `CREATE TABLE parent (id int PRIMARY KEY); INSERT INTO parent SELECT generate_series(1, 200);
+			CREATE TABLE child (id int PRIMARY KEY, parent int REFERENCES parent ON DELETE CASCADE, n int, code text UNIQUE); CREATE INDEX ON child (parent);
+			INSERT INTO child SELECT id, id, 0, id FROM parent; CREATE TABLE gone (id int PRIMARY KEY); INSERT INTO gone TABLE parent; CREATE SEQUENCE counter;
+			CREATE TABLE heap (n int, tags int[]); CREATE INDEX ON heap (n); CREATE INDEX ON heap USING gin (tags);
+			CREATE FUNCTION twice(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN 2 * n; END';
+			CREATE FUNCTION newest() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT max(id) FROM parent); END'`, "")
+		sqltest.Expect(t, block, "BEGIN; SET LOCAL enable_seqscan = off; INSERT INTO heap SELECT 0 FROM generate_series(1, 100)", "")
+		for i := 1; i <= rounds; i++ {
+			numbered := strings.NewReplacer("@", fmt.Sprint(i)).Replace
+			for _, sql := range []string{
+				"INSERT INTO parent VALUES (1000 + @)", "UPDATE child SET n = 1, code = 'new@' WHERE id = @", "INSERT INTO heap VALUES (-@, '{@}')",
+				"DELETE FROM gone WHERE id = @", "SELECT 1 WHERE nextval('counter') = 0",
+			} {
+				sqltest.Expect(t, other, numbered(sql), "")
+			}
+			sqltest.Expect(t, block, numbered("INSERT INTO heap VALUES (@, '{@}');"+k.sql), numbered(k.want))
+		}
+		if replayed := c.Nodes[0].Sessions.Traffic.Replayed.Load(); replayed > 10*rounds {
+			t.Errorf("%s: %d changes were written again in %d rounds", name, replayed, rounds)
+		}
+		sqltest.Expect(t, block, "COMMIT; SELECT count(*) FROM heap", fmt.Sprint(100+2*rounds))
+	}
+}
+
 // A row that has been read anew is newer than the rest of its workspace. Later statements must not go by the old rest.
 func TestRowsReadAnewMeetTheirChildren(t *testing.T) {
 	c := sqltest.Start(t, 2)
@@ -94,7 +135,7 @@ func TestRowsReadAnewMeetTheirChildren(t *testing.T) {
 // A block sees its own changes and all that others have committed. The reference is a copy of each table, to which both sides'
 // statements are committed at once.
 func TestLongBlocksSeeOthers(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range uint64(8) {
 		c := sqltest.Start(t, 1)
 		random, node := rand.New(rand.NewPCG(seed, 0)), c.Nodes[0]
 		block, other, reference := node.Connect(), node.Connect(), node.Connect()
@@ -103,11 +144,12 @@ func TestLongBlocksSeeOthers(t *testing.T) {
 			sqltest.Expect(t, other, fmt.Sprintf(`CREATE TABLE %s (id int %s, k int, word text, mine bool); CREATE INDEX ON %[1]s (k); CREATE INDEX ON %[1]s (word DESC, k);
 				INSERT INTO %[1]s SELECT i, i %% 20, 'w' || i %% 7, i %% 2 = 0 FROM generate_series(1, 60) i`, table, key), "")
 		}
-		sqltest.Expect(t, block, "CREATE TABLE ballast (n int)", "")
-		sqltest.Expect(t, block, "BEGIN; INSERT INTO ballast SELECT generate_series(1, 1000); SET LOCAL enable_seqscan = "+[...]string{"on", "off"}[seed/2], "")
+		sqltest.Expect(t, block, "CREATE TABLE ballast (n int); CREATE FUNCTION yes() RETURNS bool STABLE LANGUAGE plpgsql AS 'BEGIN RETURN true; END'", "")
+		sqltest.Expect(t, block, "BEGIN; INSERT INTO ballast SELECT generate_series(1, 1000); SET LOCAL enable_seqscan = "+[...]string{"on", "off"}[seed/2%2], "")
+		always := [...]string{"true", "yes()"}[seed/4] // No view serves a query with a function, so the block imports rows.
 		statement := func(step int, mine bool, forms []string) string {
 			return strings.NewReplacer("$new", fmt.Sprint(1000+step), "$id", fmt.Sprint(random.IntN(60)+1), "$k", fmt.Sprint(random.IntN(20)),
-				"$word", fmt.Sprintf("'w%d'", random.IntN(7)), "$mine", fmt.Sprint(mine)).Replace(forms[random.IntN(len(forms))])
+				"$word", fmt.Sprintf("'w%d'", random.IntN(7)), "$mine", fmt.Sprint(mine), "WHERE", "WHERE "+always+" AND").Replace(forms[random.IntN(len(forms))])
 		}
 		for step := range 400 {
 			conn, sql := block, statement(step, true, overlaidQueries)
@@ -136,6 +178,7 @@ var overlaidWrites = []string{
 	"INSERT INTO @ SELECT $new, max(k), min(word), $mine FROM @ WHERE k < $k AND mine = $mine",
 	"UPDATE @ SET k = $k WHERE id = $id AND mine = $mine",
 	"UPDATE @ SET id = $new WHERE id = $id AND mine = $mine",
+	"UPDATE @ SET id = -id WHERE k = $k AND mine = $mine",
 	"UPDATE @ SET word = $word, k = (k + 3) % 20 WHERE k = $k AND mine = $mine",
 	"DELETE FROM @ WHERE k = $k AND word = $word AND mine = $mine",
 	"DELETE FROM @ WHERE id = (SELECT max(id) FROM @ WHERE mine = $mine)",

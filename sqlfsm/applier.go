@@ -105,6 +105,7 @@ func newApplier(s *Store, writer *connection) *applier {
 	writer.env.Sequences, writer.env.Notifier = a.sequences, &a.notifications
 	a.executor.attach(writer.conn, writer.env)
 	a.executor.settings, a.executor.footprint = s.config.Settings, newFootprint()
+	a.sequences.stored = func(oid uint32) { a.executor.footprint.trace.add(RowID{SequenceRows, int64(oid)}) }
 	a.executor.ran = func(stmt *sqlite.Stmt) {
 		a.prepared.note(stmt)
 		s.recent.note(stmt, a.where.index)
@@ -158,7 +159,7 @@ func (a *applier) readSchema(follows bool) error {
 	if follows {
 		a.store.recent.noteSchema(altered, max(a.applied.index, a.where.index))
 	}
-	a.executor.footprint.unlisted = raftlog.AllTables
+	a.executor.footprint.unlisted, a.executor.footprint.trace.incomplete = raftlog.AllTables, true
 	return a.store.config.LoadSchema(conn, a.writer.env, follows)
 }
 
@@ -223,6 +224,7 @@ func (a *applier) attempt(logs []*raft.Log, results []any) error {
 		}
 	}
 	a.store.recent.noteMoves(&a.executor.footprint.moveLog)
+	a.store.recent.noteTrace(&a.executor.footprint.trace, a.applied.index)
 	space := conn.Space()
 	if err := conn.Commit(); err != nil {
 		a.store.recent.dropMovesAfter(before)

@@ -9,7 +9,12 @@ import (
 type footprint struct {
 	listed, unlisted, rows raftlog.Marks
 	moveLog
-	hook func(*sqlite.Change) // row, as a value made once
+	trace trace
+	hook  func(*sqlite.Change) // row, as a value made once
+
+	// Of the operation that runs:
+	lists, hooked bool
+	others        func(*sqlite.Change) // the hook that it has found, or nil
 }
 
 func newFootprint() *footprint {
@@ -21,20 +26,22 @@ func newFootprint() *footprint {
 // listedSetsMax is beyond how many rows of an operation nearly all marks would be set.
 const listedSetsMax = 64
 
-// watch begins with an operation that writes, and tells whether its rows are listed: those of a small INSERT or UPDATE, and
-// those that leave their places. A DELETE of all rows must not meet a hook: where SQLite prepares it anew, which is on some
-// nodes only, it would take other steps.
-func (f *footprint) watch(conn *sqlite.Conn, op *raftlog.Operation) bool {
+// watch begins with an operation that writes. The rows of a small INSERT or UPDATE are listed, and those that leave their places.
+// A DELETE of all rows must not meet a hook: where SQLite prepares it anew, which is on some nodes only, it would take other steps.
+func (f *footprint) watch(conn *sqlite.Conn, op *raftlog.Operation) {
 	leaves := op.Kind == raftlog.OpChangeRow && (op.Verb == 0 || op.Moves)
-	lists := conn.ChangeHook() == nil && (op.Sets <= listedSetsMax && op.Verb != 0 || leaves)
-	if f.inHalves, f.fills = op.Moves, op.Sequences && op.Kind == raftlog.OpExec; lists {
+	f.others, f.inHalves, f.fills = conn.ChangeHook(), op.Moves, op.Sequences && op.Kind == raftlog.OpExec
+	f.lists = f.others == nil && (op.Sets <= listedSetsMax && op.Verb != 0 || leaves)
+	if f.hooked = f.trace.follows(op) || f.lists; f.hooked {
 		conn.SetChangeHook(f.hook)
 	}
-	return lists
 }
 
 func (f *footprint) row(c *sqlite.Change) {
-	if oid, ok := userTable(string(c.Table)); ok {
+	if f.trace.note(c); f.others != nil {
+		f.others(c)
+	}
+	if oid, ok := userTable(string(c.Table)); ok && f.lists {
 		f.note(oid, c)
 		f.listed |= raftlog.TableMark(oid)
 		f.rows |= raftlog.RowMark(oid, c.OldRowID) | raftlog.RowMark(oid, c.NewRowID)
@@ -42,9 +49,11 @@ func (f *footprint) row(c *sqlite.Change) {
 }
 
 // end follows the operation.
-func (f *footprint) end(conn *sqlite.Conn, stmt *sqlite.Stmt, listed bool) {
-	if listed {
-		conn.SetChangeHook(nil)
+func (f *footprint) end(conn *sqlite.Conn, stmt *sqlite.Stmt) {
+	if f.hooked {
+		conn.SetChangeHook(f.others)
+	}
+	if f.lists {
 		return
 	}
 	for _, a := range stmt.Accesses() {
@@ -57,7 +66,7 @@ func (f *footprint) end(conn *sqlite.Conn, stmt *sqlite.Stmt, listed bool) {
 // takeFootprint returns that of the group. Who listens has what was notified before any query.
 func (a *applier) takeFootprint(after raftlog.Index) raftlog.Footprint {
 	f := *a.executor.footprint
-	if *a.executor.footprint = (footprint{hook: f.hook, moveLog: f.moveLog}); len(a.notifications.sent) > 0 {
+	if *a.executor.footprint = (footprint{hook: f.hook, moveLog: f.moveLog, trace: f.trace}); len(a.notifications.sent) > 0 {
 		f.unlisted = raftlog.AllTables
 	}
 	return raftlog.Footprint{After: after, Last: a.applied.index, Tables: f.listed | f.unlisted, Listed: f.listed &^ f.unlisted, Rows: f.rows}

@@ -21,6 +21,9 @@ type recentChanges struct {
 
 	moves      []move // all after movesSince, in their order
 	movesSince raftlog.Index
+
+	traced      []tracedRow // all after tracedSince, in the order of their groups
+	tracedSince raftlog.Index
 }
 
 // recentMax bounds the relations that are known: temporary ones come and go.
@@ -34,6 +37,7 @@ func (r *recentChanges) begin(index raftlog.Index) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.since, r.analyzed, r.last, r.moves = index, index, map[uint32]raftlog.Index{}, nil
+	r.tracedSince, r.traced = index, nil
 }
 
 // noteSchema takes down that the definitions of relations have changed at index.

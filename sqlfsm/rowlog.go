@@ -323,9 +323,7 @@ func (w *rowWriter) found(params []types.Value, row *ChangedRow, own bool) []typ
 // add makes the operation of a change of so many rows.
 func (w *rowWriter) add(c raftlog.RowChange, rows int, params []types.Value) {
 	if c.Relation = w.Relation; c.Action != raftlog.Insert {
-		if c.Hash, c.Old = w.log.digest.RowHash, w.Columns; w.RowID >= 0 {
-			c.Old = slices.Concat(w.Columns[:w.RowID], w.Columns[w.RowID+1:])
-		}
+		c.Hash, c.Old = w.log.digest.RowHash, withoutRowID(w.Columns, &w.Layout)
 	}
 	op := w.changes.Operation(c)
 	op.Statement, op.Sets, op.Params = w.statement, rows, params

@@ -23,6 +23,9 @@ func (a *applier) run(e *raftlog.Entry) (raftlog.Result, error) {
 		return failed(0, pgerr.From(err)), nil
 	}
 	a.executor.begin(e.Moment)
+	if e.ChangesSchema { // That spares its rows the hook.
+		a.executor.footprint.trace.incomplete = true
+	}
 	a.sequences.begin()
 	a.notifications.begin()
 	a.capture.begin(e)

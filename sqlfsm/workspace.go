@@ -47,9 +47,15 @@ type Workspace struct {
 	moment    raftlog.Moment
 	results   [1]raftlog.StatementResult
 	notified  notified
-	lowest    []map[string]int64 // rowWatch.lowest at each savepoint
-	failure   error              // of what was given a part of the changes (Record)
-	worked    int64              // about how many nanoseconds its operations took
+	saved     []saved // at each savepoint
+	failure   error   // of what was given a part of the changes (Record)
+	worked    int64   // about how many nanoseconds its operations took
+}
+
+// saved is what a rollback to a savepoint restores besides the rows.
+type saved struct {
+	lowest map[string]int64 // of rowWatch
+	index  raftlog.Index    // which Import moves
 }
 
 // view is the connection of a workspace, used by one after the other.
@@ -172,7 +178,7 @@ func (w *Workspace) locate() (err error) {
 		return err
 	}
 	w.view.executor.begin(w.moment)
-	w.worked, w.lowest, w.immediate.keys = 0, nil, nil
+	w.worked, w.saved, w.immediate.keys = 0, nil, nil
 	return nil
 }
 
@@ -341,7 +347,7 @@ func (w *Workspace) Lost() bool { return !w.Conn.InTransaction() }
 
 // Savepoint sets the savepoint with a number: they are counted from 0.
 func (w *Workspace) Savepoint(n int) error {
-	w.lowest = append(w.lowest[:n], maps.Clone(w.view.executor.lowest))
+	w.saved = append(w.saved[:n], saved{maps.Clone(w.view.executor.lowest), w.Index})
 	return errors.Join(w.view.sequences.flush(), w.Conn.Savepoint(savepointName(n)))
 }
 
@@ -350,7 +356,7 @@ func (w *Workspace) RollbackTo(n int) error {
 	w.view.sequences.forget()
 	w.view.executor.restart()
 	w.immediate.keys = nil
-	w.view.executor.lowest = maps.Clone(w.lowest[n])
+	w.view.executor.lowest, w.Index = maps.Clone(w.saved[n].lowest), w.saved[n].index
 	return errors.Join(w.view.executor.enforce(), w.Conn.RollbackTo(savepointName(n)))
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
@@ -67,10 +68,11 @@ type locker struct {
 type locking struct {
 	*locker
 	*exec.Batch
-	ctx    context.Context
-	query  *resultset.Query // that calls
-	back   func()           // to the query (Client.aside)
-	before int              // how many locks the transaction had
+	ctx     context.Context
+	query   *resultset.Query // that calls
+	back    func()           // to the query (Client.aside)
+	before  int              // how many locks the transaction had
+	foundAt raftlog.Index    // the state in which the query has found the candidates
 
 	rows  []rowlocks.Row // of all candidates, as they were found
 	spans [][2]int       // of each candidate among them
@@ -88,7 +90,7 @@ type locking struct {
 func (l *locker) Lock(b *exec.Batch) error {
 	t := l.tx
 	ctx := t.Running()
-	k := &locking{locker: l, Batch: b, ctx: ctx, query: t.stepping, before: len(t.locks.Items())}
+	k := &locking{locker: l, Batch: b, ctx: ctx, query: t.stepping, before: len(t.locks.Items()), foundAt: l.found.Index()}
 	k.back = t.aside()
 	defer func() { k.back() }()
 	if err := cmp.Or(t.makeRoom(), t.enter(ctx)); err != nil {
@@ -125,9 +127,7 @@ func (l *locker) Lock(b *exec.Batch) error {
 		if t.locks.Ranges() > 0 {
 			k.moves++
 		}
-		if err := t.moveAmid(ctx); err != nil {
-			return err
-		} else if err := k.checkTables(); err != nil {
+		if err := k.advance(); err != nil {
 			return err
 		}
 	}
@@ -143,6 +143,23 @@ func (t *Transaction) locksRanges() bool { return t.node.Store.Version().Has(raf
 // ErrRedefined ends a query that has waited for a row, and finds that its table has been dropped or altered meanwhile. That can only happen
 // after a fault has taken the lock of the table.
 var ErrRedefined = errSchemaConflict()
+
+// advance gives the transaction's workspace the newest state. That may be the workspace of the query itself.
+func (k *locking) advance() error {
+	t, p := k.tx, k.portal.Plan
+	readsNoMore := k.Last() && len(p.Accesses) == 1 && !p.Effects.Has(effect.Calls|effect.ReadsByCalls)
+	if readsNoMore && t.space == k.space && k.found.Newer == nil && t.mayImport() {
+		k.beginTrail()
+		if err := k.trail.Remember(p.Catalog); err != nil {
+			return t.workspaceFailed(k.ctx, err)
+		}
+		k.query.Drained = true
+	}
+	if err := t.advanceAmid(k.ctx); err != nil {
+		return err
+	}
+	return k.checkTables()
+}
 
 // checkTables makes sure that the newest state has the rows of the locked tables as the query reads them.
 func (k *locking) checkTables() error {
@@ -200,7 +217,7 @@ func (k *locking) isShared(in overlay.View, row rowlocks.Row) bool {
 // follow finds the rows in the workspace that the transaction stands on, and gives up the locks of the places that they have left.
 func (k *locking) follow() error {
 	t := k.tx
-	if t.space == k.space && k.found.Newer == nil {
+	if t.space == k.space && k.found.Newer == nil && !k.query.Drained {
 		return nil
 	}
 	k.beginTrail()
@@ -230,7 +247,7 @@ func (k *locking) reachView() error {
 	if done, err := k.renewFound(); done || err != nil {
 		return err
 	}
-	return cmp.Or(k.tx.moveAmid(k.ctx), k.checkTables())
+	return k.advance()
 }
 
 // sharedRows appends those rows of a candidate that need locks, where they are now.
@@ -336,7 +353,7 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 // transaction itself has changed since the query began, as PostgreSQL does.
 func (k *locking) revise() error {
 	t := k.tx
-	if k.trail == nil || k.own == nil && (t.oneSnapshot() || !t.node.Store.Changed(k.portal.Plan.ReadsRelations, k.found.Index())) {
+	if k.trail == nil || k.own == nil && (t.oneSnapshot() || !t.node.Store.Changed(k.portal.Plan.ReadsRelations, k.foundAt)) {
 		return nil
 	}
 	for n := range k.Candidates {

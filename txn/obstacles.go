@@ -33,7 +33,7 @@ const clearingsMax = 100
 func (w *writing) runOnSnapshot(ctx context.Context) (result raftlog.StatementResult, err error) {
 	t := w.tx
 	for round := range clearingsMax {
-		attempt, failure := t.beginAttempt()
+		attempt, failure := t.beginAttempt(t.script.Removals() > 0)
 		if failure != nil {
 			return result, failure
 		}
@@ -108,7 +108,7 @@ func (w *writing) clearAhead(ctx context.Context, code string) error {
 // write replaces the rows that have its keys, or it leaves rows without their parents.
 func (w *writing) try(ctx context.Context, code string, note func(sqlfsm.Changes)) error {
 	t, replaces := w.tx, code == pgerr.UniqueViolation
-	attempt, err := t.beginAttempt()
+	attempt, err := t.beginAttempt(t.script.Removals() > 0)
 	if err != nil {
 		return err
 	}
@@ -144,11 +144,11 @@ type attempt struct {
 	saved *space // the workspace that has a savepoint before it, or nil
 }
 
-// beginAttempt sets a savepoint only where rows have been in the way before. Most transactions never need one. But one that meets
-// such rows again and again must not replay all that it has done each time.
-func (t *Transaction) beginAttempt() (attempt, error) {
+// beginAttempt sets a savepoint only if the attempt is likely to be taken back, because earlier ones were. Most transactions never need one.
+// But one that takes attempts back again and again must not replay all that it has done each time.
+func (t *Transaction) beginAttempt(likely bool) (attempt, error) {
 	a := attempt{tx: t, steps: t.script.Len()}
-	if t.script.Removals() == 0 || len(t.space.open) > 0 {
+	if !likely || len(t.space.open) > 0 {
 		return a, nil
 	}
 	a.saved = t.space
@@ -267,7 +267,7 @@ func (t *Transaction) AwaitRows(ctx context.Context, p *plans.Plan, waits []lock
 	if stale, err := t.outdated(ctx, g, p); err != nil || !stale {
 		return false, err
 	}
-	return true, t.moveAmid(ctx)
+	return true, t.advanceAmid(ctx)
 }
 
 // obstructed is the error of a step that does not fit another state for a row that has its key there.

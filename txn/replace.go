@@ -43,7 +43,7 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	if err := t.checkReads(ctx, false); err != nil {
 		return err
 	}
-	if t.node.Store.Changed(t.existing(a.tables()), t.space.Index) {
+	if t.space.imported > 0 || t.node.Store.Changed(t.existing(a.tables()), t.space.Index) { // Only its own pages are to count.
 		if err := t.move(ctx); err != nil {
 			return err
 		}

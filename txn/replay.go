@@ -42,7 +42,7 @@ func (t *Transaction) replayOrLose(ctx context.Context) error {
 		t.loseWorkspace()
 		return err
 	}
-	t.state = t.space.Index
+	t.state, t.space.imported = t.space.Index, 0
 	return nil
 }
 

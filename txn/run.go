@@ -76,28 +76,33 @@ func (w *writing) write(ctx context.Context) (raftlog.StatementResult, error) {
 
 // run runs the write until it has the locks of what it did, on a state that these allow.
 func (w *writing) run(ctx context.Context) (result raftlog.StatementResult, err error) {
-	t := w.tx
-	for {
-		var failure error
-		result, failure = w.record(ctx)
-		if failure != nil && (t.space == nil || !dependsOnData(failure)) {
-			return result, failure
-		}
-		if w.stale, err = w.doubt(ctx, failure); err == nil && !w.stale {
-			w.stale, err = w.lock(ctx, failure)
-		}
-		switch settled := !w.stale || t.oneSnapshot(); {
-		case err != nil:
-			return result, err
-		case settled && failure != nil:
-			return result, failure
-		case settled:
-			return result, w.finish(ctx)
-		}
-		if done, err := w.moveOn(ctx, failure == nil && w.mayKeepChanges()); done || err != nil {
-			return result, err
-		}
+	for done := false; !done && err == nil; {
+		result, done, err = w.runOnce(ctx)
 	}
+	return result, err
+}
+
+// runOnce runs the write on the state that the workspace has. Unless it is done then, the workspace has a newer one.
+func (w *writing) runOnce(ctx context.Context) (result raftlog.StatementResult, done bool, err error) {
+	t := w.tx
+	attempt, err := t.beginAttempt(t.takesBack && t.mayImport() && t.isLong() && !w.portal.Continues)
+	if err != nil {
+		return result, false, err
+	}
+	result, failure := w.record(ctx)
+	if failure != nil && (t.space == nil || !dependsOnData(failure)) {
+		return result, false, cmp.Or(failure, attempt.keep())
+	}
+	if w.stale, err = w.doubt(ctx, failure); err == nil && !w.stale {
+		w.stale, err = w.lock(ctx, failure)
+	}
+	if err == nil && w.stale && !t.oneSnapshot() {
+		done, err = w.moveOn(ctx, attempt, failure == nil && w.mayKeepChanges())
+		return result, done, err
+	} else if err = cmp.Or(err, failure, attempt.keep()); err != nil {
+		return result, false, err
+	}
+	return result, true, w.finish(ctx)
 }
 
 // mayKeepChanges tells whether the changes that the write has made are to be tried on a newer state. Otherwise it stores its rows again there.
@@ -293,16 +298,21 @@ func (w *writing) done(ctx context.Context) error {
 	return err
 }
 
-// moveOn takes the write back, and moves the transaction to the newest state. With keeps it tries the
+// moveOn takes the write back, and gives the workspace the newest state. With keeps it tries the
 // changes there that the write has made: if they fit it is done, and has run once.
-func (w *writing) moveOn(ctx context.Context, keeps bool) (done bool, err error) {
+func (w *writing) moveOn(ctx context.Context, a attempt, keeps bool) (done bool, err error) {
 	t, made := w.tx, *w.step
 	if keeps {
 		if err := t.takeRows(&made, w.changes); err != nil {
 			return false, err
 		}
 	}
-	if err := t.move(ctx); err != nil {
+	if t.takesBack = true; !a.hasSavepoint() {
+		err = t.move(ctx)
+	} else if err = a.takeBack(); err == nil {
+		err = t.advance(ctx)
+	}
+	if err != nil {
 		return false, err
 	}
 	if err := t.freshPlan(ctx, w.portal); err != nil {
@@ -396,7 +406,7 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	}
 	st := t.statementStep(p)
 	if !st.Local() {
-		t.changed.Lose()
+		t.changed.NoteStatement()
 	}
 	t.equipLog(st)
 	t.space.Conn.SpillTo(t.maintenanceSpace())

@@ -13,7 +13,7 @@ import (
 //
 // At READ COMMITTED PostgreSQL gives each statement a snapshot of its own. Here the workspace stands on one state. That state is stale
 // for a statement if a table that the statement touches has changed in what was acknowledged before: the leader tells how far that goes.
-// The statement then reads the workspace laid over the newest snapshot (package overlay), or the transaction moves to that snapshot,
+// The statement then reads the workspace laid over the newest snapshot (package overlay), or the workspace gets that state (advance.go),
 // whichever is cheaper. A write by key waits only for changes of the schema and of privileges, since the locks of its rows tell the
 // rest (bykey.go). At the other levels the state stays.
 
@@ -43,7 +43,7 @@ func (t *Transaction) staleFor(ctx context.Context, p *plans.Plan) (stale bool, 
 // takeState is stateFor once it is known whether the state of the workspace is too old.
 func (t *Transaction) takeState(ctx context.Context, p *Portal, stale bool) (err error) {
 	if stale {
-		err = t.move(ctx)
+		err = t.advance(ctx)
 	} else {
 		err = t.enter(ctx)
 	}
@@ -138,14 +138,6 @@ func (t *Transaction) move(ctx context.Context) (err error) {
 		return err
 	}
 	return t.replayOrLose(ctx)
-}
-
-// moveAmid is move for a statement that is under way.
-func (t *Transaction) moveAmid(ctx context.Context) error {
-	if err := t.keepSequences(); err != nil {
-		return err
-	}
-	return t.move(ctx)
 }
 
 // takeSnapshot has the transaction see one state.

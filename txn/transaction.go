@@ -68,6 +68,8 @@ type Transaction struct {
 	reader   *sqlfsm.Reader // the one snapshot of a transaction that keeps one, unless its workspace does
 	seen     seen
 	metLock  locks.Key // the last row that its write has waited for: FOR KEY SHARE, or while another had only locked it
+	// takesBack tells that a write has had to run again on a newer state.
+	takesBack bool
 	// unmet tells that rows were locked which others may have changed since that snapshot, and met is how long
 	// it has looked for such changes (meetOthers).
 	unmet bool

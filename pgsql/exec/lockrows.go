@@ -61,6 +61,11 @@ type Batch struct {
 	it *lockRows
 }
 
+// Last tells whether the query has no other candidates for this LockRows, and wants all of these.
+func (b *Batch) Last() bool {
+	return b.it.exhausted && (b.it.Outermost || b.Marks[0].Changes) && (b.Want == 0 || len(b.Candidates) <= b.Want)
+}
+
 // Candidate is a row of the input.
 type Candidate struct {
 	Rows    []MarkedRow // for each mark, as the query has found them

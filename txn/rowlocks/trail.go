@@ -31,6 +31,7 @@ type followed struct {
 	gone  bool
 	// overwritten tells that the view where the trail began has got a newer version of it (Renew).
 	overwritten bool
+	was         []types.Value // its values there, once Remember has read them
 }
 
 // NewTrail begins with rows of a view. What has become of them up to the entry since does not count.
@@ -55,6 +56,24 @@ func (t *Trail) LackedBy(cat *catalog.Catalog, w *sqlfsm.Workspace) (bool, error
 		}
 	}
 	return false, nil
+}
+
+// Remember reads the rows in the view where the trail began, which is about to get a newer state.
+func (t *Trail) Remember(cat *catalog.Catalog) (err error) {
+	for i := 0; err == nil && i < len(t.rows); i++ {
+		t.rows[i].was, err = t.asFound(&t.rows[i], cat)
+	}
+	return err
+}
+
+// asFound returns the values that a row has in the view where the trail began.
+func (t *Trail) asFound(c *followed, cat *catalog.Catalog) ([]types.Value, error) {
+	if c.was != nil {
+		return c.was, nil
+	}
+	source, rowid := t.began.Source(c.Key.Relation, c.Key.Row)
+	was, err := rowOf(source, t.texts.of(cat, c.Key.Relation), rowid)
+	return was, t.began.Workspace.Err(err)
 }
 
 // Follow goes on to the state of a workspace.
@@ -119,18 +138,16 @@ func (t *Trail) Newest(i int, cat *catalog.Catalog, now *sqlfsm.Workspace) (v ex
 	if c.gone {
 		return v, true, nil
 	}
-	text := t.texts.of(cat, c.Key.Relation)
 	v.RowID = c.rowIn(now)
-	if v.Values, err = rowOf(now.Conn, text, v.RowID); err != nil {
+	if v.Values, err = rowOf(now.Conn, t.texts.of(cat, c.Key.Relation), v.RowID); err != nil {
 		return v, false, now.Err(err)
 	}
-	source, rowid := t.began.Source(c.Key.Relation, c.Key.Row)
-	was, err := rowOf(source, text, rowid)
+	was, err := t.asFound(c, cat)
 	if c.own { // the query knows it by its first number
 		v.RowID = c.Key.Row
 	}
 	same := !c.overwritten && slices.EqualFunc(was, v.Values, types.Value.Identical) || c.Mode == locks.ForKeyShare && sameKeys(cat.RelationByOID(c.Key.Relation), was, v.Values)
-	return v, !same || v.Values == nil, t.began.Workspace.Err(err)
+	return v, !same || v.Values == nil, err
 }
 
 // sameKeys tells whether two versions of a row are there, and agree in all columns that a foreign key could refer to.

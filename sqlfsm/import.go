@@ -1,0 +1,158 @@
+package sqlfsm
+
+import (
+	"bytes"
+	"errors"
+	"math"
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/types"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// A workspace that takes the changes of others
+//
+// Rebase drops what the transaction did, and all of that has to be done again on the newer state. Import goes the other way: the workspace
+// keeps the transaction's changes, and gets the rows that others have changed (trace.go). Both give the same rows.
+//
+// In a table that numbers its rows, others' new rows have the rowids that the workspace has given to the transaction's own. These own rows
+// then get higher numbers. They stay the last ones and keep their distances, which is all that their places depend on (PlaceOf).
+
+// ErrNotImported is for rows that do not fit beside those of the transaction.
+var ErrNotImported = errors.New("the changes of others cannot be imported")
+
+// Import gives some rows the values that they have in a newer state, and the workspace that state's index. rows must have, in order,
+// all that differ between the two states and that the transaction has not changed itself. renumbers tells that no query depends on the rowids
+// of its own rows. After an error the workspace has some of the changes, and is good only for Rebase and Close.
+func (w *Workspace) Import(from *Reader, rows []RowID, renumbers bool) error {
+	defer func(worked int64) { w.worked = worked }(w.worked) // It is no work of the transaction's entry.
+	dangled := w.Conn.DeferredForeignKeys()
+	var coming []RowID // These may take keys that other rows still have.
+	for _, row := range rows {
+		comes, err := w.importRow(from, row)
+		if err != nil {
+			return err
+		} else if comes {
+			coming = append(coming, row)
+		}
+	}
+	for _, row := range slices.Backward(coming) { // The last row of a table tells how much room all need.
+		if w.Numbers(row.Relation, row.Row) && !renumbers {
+			return ErrNotImported
+		} else if w.Numbers(row.Relation, row.Row) {
+			if err := w.LeaveRoom(row.Relation, row.Row); err != nil {
+				return err
+			}
+		}
+	}
+	for _, row := range coming {
+		image, err := RowImage(from.Conn, catalog.TablePhysical(row.Relation), row.Row)
+		if err != nil {
+			return from.Err(err)
+		} else if err := w.writeImage(row, nil, image); err != nil {
+			return err
+		}
+	}
+	if !dangled && w.Conn.DeferredForeignKeys() {
+		return ErrNotImported
+	}
+	w.Index = from.Index
+	return nil
+}
+
+// importRow updates or deletes a row. comes tells that it is yet to be inserted, because it is new or has other unique keys.
+func (w *Workspace) importRow(from *Reader, row RowID) (comes bool, err error) {
+	if row.Relation == SequenceRows {
+		value, called, err := from.Sequence(uint32(row.Row))
+		if err != nil {
+			return false, err
+		}
+		return false, w.ShowSequence(uint32(row.Row), value, called)
+	}
+	table := catalog.TablePhysical(row.Relation)
+	newer, err := RowImage(from.Conn, table, row.Row)
+	if err != nil || w.Numbers(row.Relation, row.Row) {
+		return newer != nil, from.Err(err)
+	}
+	older, err := RowImage(w.Conn, table, row.Row)
+	if err != nil || older == nil || bytes.Equal(older, newer) {
+		return older == nil && newer != nil, w.Err(err)
+	}
+	if newer != nil {
+		if err := w.writeImage(row, older, newer); !errors.Is(err, errOtherKeys) {
+			return false, err
+		}
+	}
+	return newer != nil, w.writeImage(row, older, nil)
+}
+
+var errOtherKeys = errors.New("the row has other unique keys")
+
+// writeImage changes a row from one image to another, of which either may be nil. An update fails with errOtherKeys if it would change a
+// unique key. The row does not count as one of the transaction's.
+func (w *Workspace) writeImage(row RowID, older, newer []byte) error {
+	layout, err := w.Conn.Layout(catalog.TablePhysical(row.Relation))
+	if err != nil {
+		return w.Err(err)
+	}
+	was, is := make([]types.Value, len(layout.Columns)), make([]types.Value, len(layout.Columns))
+	if layout.RowID < 0 || older != nil && !decodesTo(older, was) || newer != nil && !decodesTo(newer, is) {
+		return ErrNotImported
+	}
+	change, params := raftlog.RowChange{Relation: row.Relation, Action: raftlog.Insert, Moves: true, New: layout.Columns}, is
+	if is[layout.RowID] = types.IntValue(row.Row); older != nil {
+		change = raftlog.RowChange{Relation: row.Relation, Action: raftlog.Delete, Old: withoutRowID(layout.Columns, &layout)}
+		params = []types.Value{types.IntValue(row.Row), RowDigest(withoutRowID(was, &layout))}
+	}
+	for i := 0; older != nil && newer != nil && i < len(is); i++ {
+		if was[i].Identical(is[i]) {
+			continue
+		} else if layout.Unique[i] {
+			return errOtherKeys
+		}
+		change.Action, change.New, params = raftlog.Update, append(change.New, layout.Columns[i]), append(params, is[i])
+	}
+	op := w.view.executor.changes.Operation(change)
+	op.Params = params
+	_, err = w.Run(&op)
+	return err
+}
+
+// withoutRowID returns what a row, or a list of its columns, has besides its rowid.
+func withoutRowID[T any](columns []T, layout *sqlite.Layout) []T {
+	if layout.RowID < 0 {
+		return columns
+	}
+	return slices.Concat(columns[:layout.RowID], columns[layout.RowID+1:])
+}
+
+// LeaveRoom renumbers the rows that the transaction has inserted into a table which numbers its rows, so that all come well after some
+// rowid. The more they are, the more room it leaves.
+func (w *Workspace) LeaveRoom(relation uint32, after int64) error {
+	const roomMin = 1024
+	table, lowest := catalog.TablePhysical(relation), w.view.executor.lowest
+	first, known := lowest[table]
+	if !known || first == math.MinInt64 {
+		return nil
+	}
+	last, err := w.Conn.QueryInt64("SELECT ifnull(max(rowid), 0) FROM " + table)
+	if err != nil {
+		return w.Err(err)
+	}
+	shift := max(after-first, 0) + 4*max(last-first, 0) + roomMin
+	for rowid := first; rowid <= last; rowid++ {
+		image, err := RowImage(w.Conn, table, rowid)
+		if image != nil {
+			if err = w.writeImage(RowID{relation, rowid}, image, nil); err == nil {
+				err = w.writeImage(RowID{relation, rowid + shift}, nil, image)
+			}
+		}
+		if err != nil {
+			return w.Err(err)
+		}
+	}
+	lowest[table] += shift
+	return nil
+}
