@@ -240,7 +240,7 @@ func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
 			return err
 		}
 	}
-	for {
+	for range replansMax {
 		cat, err := t.Catalog(ctx)
 		if err != nil {
 			return err
@@ -265,6 +265,7 @@ func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
 			return err
 		}
 	}
+	return errSchemaUnstable()
 }
 
 // errSchemaConflict is for a transaction whose tables others have changed.
