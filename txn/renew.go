@@ -17,7 +17,7 @@ import (
 // version of just that row, which costs the same however much the transaction has done. That is no step of the script, since every later state has
 // that version too. All other rows of the workspace stay as old as they were, so later statements still read a view, or go by their own locks.
 //
-// Where that is not enough the transaction moves: see mayRenew, and rowlocks.Trail.Renew.
+// Where that is not enough the workspace gets the newest state (advance.go): see mayRenew, and rowlocks.Trail.Renew.
 
 // renewCostPerRow is in the units of moveCost.
 const renewCostPerRow = 3
