@@ -156,7 +156,7 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 		defer x.watchRows(x.conn.TotalChanges())()
 	}
 	if x.footprint != nil && !stmt.ReadOnly() {
-		x.footprint.watch(x.conn, op)
+		x.footprint.watch(x.conn, stmt, op)
 		defer x.footprint.end(x.conn, stmt)
 	}
 	captures := x.capture.wants(op) && !stmt.ReadOnly()

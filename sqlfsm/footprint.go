@@ -28,11 +28,11 @@ const listedSetsMax = 64
 
 // watch begins with an operation that writes. The rows of a small INSERT or UPDATE are listed, and those that leave their places.
 // A DELETE of all rows must not meet a hook: where SQLite prepares it anew, which is on some nodes only, it would take other steps.
-func (f *footprint) watch(conn *sqlite.Conn, op *raftlog.Operation) {
+func (f *footprint) watch(conn *sqlite.Conn, stmt *sqlite.Stmt, op *raftlog.Operation) {
 	leaves := op.Kind == raftlog.OpChangeRow && (op.Verb == 0 || op.Moves)
 	f.others, f.inHalves, f.fills = conn.ChangeHook(), op.Moves, op.Sequences && op.Kind == raftlog.OpExec
 	f.lists = f.others == nil && (op.Sets <= listedSetsMax && op.Verb != 0 || leaves)
-	if f.hooked = f.trace.follows(op) || f.lists; f.hooked {
+	if f.hooked = f.trace.follows(op, stmt) || f.lists; f.hooked {
 		conn.SetChangeHook(f.hook)
 	}
 }

@@ -3,7 +3,6 @@ package sqlfsm
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
@@ -28,10 +27,9 @@ type trace struct {
 }
 
 // follows tells whether the rows of an operation that writes are to be noted. A DELETE of all rows must not meet a hook (footprint.watch).
-func (t *trace) follows(op *raftlog.Operation) bool {
-	if op.Verb == 0 && op.Kind != raftlog.OpChangeRow && !(strings.HasPrefix(op.SQL, "DELETE ") && strings.Contains(op.SQL, " WHERE ")) {
-		t.incomplete = true
-	}
+// One that has parameters is no such DELETE.
+func (t *trace) follows(op *raftlog.Operation, stmt *sqlite.Stmt) bool {
+	t.incomplete = t.incomplete || op.Verb == 0 && stmt.ParameterCount() == 0
 	return !t.incomplete
 }
 
