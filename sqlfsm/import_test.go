@@ -1,0 +1,145 @@
+package sqlfsm
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"testing"
+
+	"polyreme/pgsql/types"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// importAll has a workspace import what others have changed.
+func (m *machine) importAll(w *Workspace, renumbers bool) error {
+	m.t.Helper()
+	newest, err := m.Reader(m.t.Context())
+	if err != nil {
+		m.t.Fatal(err)
+	}
+	defer newest.Release()
+	rows, known := m.ChangedRows(w.Index, math.MaxInt)
+	if !known {
+		m.t.Fatalf("the changes after entry %d are not known", w.Index)
+	}
+	return w.Import(newest, rows, renumbers)
+}
+
+// rowsInOrder returns all rows of rowTables, without the numbers that the tables give them.
+func rowsInOrder(t *testing.T, conn *sqlite.Conn) (all []byte) {
+	for _, query := range []string{"* FROM t1", "c1, c2, c3 FROM t2", "c1, c2, c3 FROM t3", "* FROM t4"} {
+		rows, err := queryRows(conn, "SELECT "+query+" ORDER BY rowid")
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, row := range rows {
+			all = raftlog.AppendValues(all, row)
+		}
+	}
+	return all
+}
+
+// A workspace that imports the changes of others has, in the end, what its own row changes make of the newest state.
+func TestImportsGiveTheNewestState(t *testing.T) {
+	for seed := range uint64(12) {
+		r, m := rand.New(rand.NewPCG(seed, 42)), newMachine(t)
+		m.script(rowTables...)
+		for round := range 3 {
+			w, err := m.Workspace(t.Context(), WorkspaceConfig{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			var own raftlog.Entry
+			for step := range 20 {
+				undoes := r.IntN(5) == 0
+				if err := w.Savepoint(0); err != nil {
+					t.Fatal(err)
+				}
+				w.Record(math.MaxInt, nil)
+				_, failure := w.Run(&raftlog.Operation{Kind: raftlog.OpExec, SQL: randomWrite(r)})
+				changes, _, err := recorded(w, 0)
+				if failure == nil && !undoes {
+					own.Operations = append(own.Operations, changes...)
+				}
+				n := 20*round + step
+				others := entry(append(othersWrite(r, n), "UPDATE t1 SET c2 = c2 + 1000, c4 = c4 + 1 WHERE c1 >= 1000 AND c1 % 3 = 0")...)
+				others.Operations = append(others.Operations, raftlog.Operation{
+					Kind: raftlog.OpExec, SQL: "DELETE FROM t2 WHERE c1 = ?1", Params: []types.Value{types.IntValue(int64(1000 + n - r.IntN(3)))},
+				})
+				for i := range others.Operations[:len(others.Operations)-1] {
+					others.Operations[i].Verb = raftlog.VerbFirst
+				}
+				m.must(others)
+				if err = errors.Join(err, m.importAll(w, true)); err == nil && undoes {
+					err = w.RollbackTo(0)
+				}
+				if err = errors.Join(err, w.Release(0)); err != nil {
+					t.Fatalf("seed %d, step %d: %v", seed, n, err)
+				}
+			}
+			if err := m.importAll(w, true); err != nil {
+				t.Fatal(err)
+			}
+			got := rowsInOrder(t, w.Conn)
+			w.Close()
+			m.must(&own)
+			if err := m.Read(t.Context(), func(conn *sqlite.Conn) error {
+				if want := rowsInOrder(t, conn); string(got) != string(want) {
+					return fmt.Errorf("the workspace had %d bytes of rows, and the file has %d or others", len(got), len(want))
+				}
+				return nil
+			}); err != nil {
+				t.Fatalf("seed %d, round %d: %v", seed, round, err)
+			}
+		}
+		m.Close()
+	}
+}
+
+func TestImportIsRefused(t *testing.T) {
+	for _, k := range []struct{ own, others string }{
+		{"INSERT INTO t2(c1) VALUES (1)", "INSERT INTO t2(c1) VALUES (2)"},             // It would have to renumber.
+		{"INSERT INTO t4 VALUES (1, 1, NULL, 0)", "UPDATE t1 SET c1 = 2 WHERE c1 = 1"}, // The parent has gone.
+	} {
+		m := newMachine(t)
+		m.script(append(rowTables[:len(rowTables):len(rowTables)], "INSERT INTO t1(c1) VALUES (1)")...)
+		w, err := m.Workspace(t.Context(), WorkspaceConfig{})
+		if err == nil {
+			_, err = w.Run(&raftlog.Operation{Kind: raftlog.OpExec, SQL: k.own})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		m.must(&raftlog.Entry{Operations: []raftlog.Operation{{Kind: raftlog.OpExec, SQL: k.others, Verb: raftlog.VerbFirst}}})
+		if err := m.importAll(w, false); !errors.Is(err, ErrNotImported) {
+			t.Errorf("%s, others %s: %v", k.own, k.others, err)
+		}
+		w.Close()
+	}
+}
+
+// A node knows the changed rows only back to the last entry that has changed anything else.
+func TestChangedRowsEndAtOtherChanges(t *testing.T) {
+	m := newMachine(t)
+	m.script("CREATE TABLE t1(c1 INTEGER PRIMARY KEY)", "CREATE TABLE pg_other(a)")
+	write := func(sql string, verb int) *raftlog.Entry {
+		return &raftlog.Entry{Operations: []raftlog.Operation{{Kind: raftlog.OpExec, SQL: sql, Verb: verb}}}
+	}
+	many := fmt.Sprintf("INSERT INTO t1 WITH n(i) AS (SELECT 10 UNION ALL SELECT i + 1 FROM n LIMIT %d) SELECT i FROM n", traceMax+1)
+	for _, e := range []*raftlog.Entry{
+		write("DELETE FROM t1", 0), write("INSERT INTO pg_other VALUES (1)", raftlog.VerbFirst), write(many, raftlog.VerbFirst),
+		{ChangesSchema: true, Operations: entry("CREATE TABLE t2(c1)").Operations},
+	} {
+		before := m.AppliedIndex()
+		m.must(e)
+		after := m.AppliedIndex()
+		m.must(write("INSERT OR REPLACE INTO t1 VALUES (2), (1)", raftlog.VerbFirst))
+		_, across := m.ChangedRows(before, math.MaxInt)
+		_, few := m.ChangedRows(after, 1)
+		if rows, known := m.ChangedRows(after, 4); across || few || !known || fmt.Sprint(rows) != "[{1 1} {1 2}]" {
+			t.Errorf("%.30s: known across it %v, beyond the limit %v, afterwards %v: %v", e.Operations[0].SQL, across, few, known, rows)
+		}
+	}
+}
