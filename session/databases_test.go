@@ -131,3 +131,20 @@ func TestGrantsDisturbNobody(t *testing.T) {
 		}
 	})
 }
+
+// The newest state of a database also counts as that of the later entries of other databases. A snapshot keeps that number when it is no longer the newest.
+func TestSnapshotAfterEntriesOfAnotherDatabase(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		node := sqltest.Start(t, 1).Nodes[0]
+		first := node.Connect()
+		sqltest.Expect(t, first, "CREATE DATABASE d", "")
+		block, other := mustLogin(t, node, "postgres", "d"), mustLogin(t, node, "postgres", "d")
+		sqltest.Expect(t, first, "CREATE TABLE elsewhere (n int)", "")
+		sqltest.Expect(t, other, "CREATE TABLE t (id int PRIMARY KEY, word text); INSERT INTO t VALUES (1, 'old')", "")
+		sqltest.Expect(t, first, "INSERT INTO elsewhere VALUES (1)", "")
+		sqltest.Expect(t, block, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT word FROM t", "old")
+		sqltest.Expect(t, other, "DELETE FROM t", "")
+		sqltest.Expect(t, block, "INSERT INTO t VALUES (1, 'new') ON CONFLICT DO NOTHING RETURNING word", "new")
+		sqltest.Expect(t, block, "COMMIT; SELECT word FROM t", "new")
+	})
+}

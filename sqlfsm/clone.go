@@ -3,18 +3,23 @@ package sqlfsm
 import (
 	"context"
 
+	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
 
 // Clone leases another connection on the state of the reader. Several goroutines may clone a reader that nobody
 // else uses meanwhile.
-func (r *Reader) Clone(ctx context.Context) (*Reader, error) { return r.lease.share(ctx, r.Conn) }
+func (r *Reader) Clone(ctx context.Context) (*Reader, error) {
+	return r.lease.share(ctx, r.Conn, r.Index)
+}
 
 // Reader leases a connection on the state that the workspace stands on, without its changes.
-func (w *Workspace) Reader(ctx context.Context) (*Reader, error) { return w.lease.share(ctx, w.Conn) }
+func (w *Workspace) Reader(ctx context.Context) (*Reader, error) {
+	return w.lease.share(ctx, w.Conn, w.Index)
+}
 
-// share leases a connection on the state that conn pins under the lease. The state is no younger for that.
-func (l *lease) share(ctx context.Context, conn *sqlite.Conn) (*Reader, error) {
+// share leases a connection on the state that conn pins under the lease, and that has an index. The state is no younger for that.
+func (l *lease) share(ctx context.Context, conn *sqlite.Conn, index raftlog.Index) (*Reader, error) {
 	s := l.store
 	r, err := s.Lease(ctx)
 	if err != nil {
@@ -27,7 +32,8 @@ func (l *lease) share(ctx context.Context, conn *sqlite.Conn) (*Reader, error) {
 		err = s.checkpoint.do(func() error { return r.Conn.BeginReadAt(conn) }) // between two checkpoints
 	}
 	if err == nil {
-		r.Index, r.Schema, err = s.version(r.Conn)
+		r.Index = index
+		_, r.Schema, err = s.version(r.Conn)
 	}
 	return r.unless(err)
 }

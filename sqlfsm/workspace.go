@@ -106,7 +106,10 @@ func (w *Workspace) open(config WorkspaceConfig) (err error) {
 	if err := s.config.Settings(w.Env, config.Settings); err != nil {
 		return err
 	}
-	return w.locate()
+	if err = w.locate(); config.At != nil { // A state that is no longer the newest would get an earlier index now (Store.version).
+		w.Index = config.At.Index
+	}
+	return err
 }
 
 // openView opens a connection for workspaces and begins its first.
