@@ -46,8 +46,8 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 	}
 	name := e.Name[len(e.Name)-1]
 	x := withForm(a.buildCallForm(c, name, args, e.Variadic, e.Pos()), e, c, names)
-	if call, ok := x.(*tree.Call); ok && c.Fn.Source == "pg_relation_filenode" && !c.Fn.Called() && (s.Query != nil || !a.names.Options.ChangesSchema) {
-		a.readFilenode(call)
+	if call, ok := x.(*tree.Call); ok && !c.Fn.Called() && !a.prints && (s.Query != nil || !a.names.Options.ChangesSchema) {
+		a.readCatalog(call)
 	}
 	if call, ok := x.(*tree.Call); ok && a.sent && a.names.Views == 0 && s.Query != nil && !c.Fn.Called() {
 		a.checkConstants(call)

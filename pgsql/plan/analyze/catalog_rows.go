@@ -43,13 +43,21 @@ func (a *Analyzer) asNodeTree(x tree.Expr) tree.Expr {
 	}
 }
 
-// readFilenode has a call of pg_relation_filenode read pg_class, which alone knows of rewrites. The tables of the system have none.
-func (a *Analyzer) readFilenode(call *tree.Call) {
-	if a.prints {
+// readCatalog notes the system catalog that a built-in function reads, if there is one. The statement then sees the rows that its own
+// session has there.
+func (a *Analyzer) readCatalog(call *tree.Call) {
+	if uint32(call.Fn.OID) >= catalog.FirstUserOID {
 		return
 	}
-	fn := *call.Fn
-	fn.SQL = "(SELECT iif(filed.oid < 16384 AND filed.relkind <> 'v', filed.oid, nullif(filed.relfilenode, 0)) FROM pg_class AS filed WHERE filed.oid = $1)"
-	call.Fn = &fn
-	a.names.Use(a.names.Catalog.RelationByOID(catalog.PgClassOID))
+	switch call.Fn.Name {
+	case "pg_relation_filenode": // pg_class alone knows of rewrites. The tables of the system have no number there.
+		fn := *call.Fn
+		fn.SQL = "(SELECT iif(filed.oid < 16384 AND filed.relkind <> 'v', filed.oid, nullif(filed.relfilenode, 0)) FROM pg_class AS filed WHERE filed.oid = $1)"
+		call.Fn = &fn
+		a.names.Use(a.names.Catalog.RelationByOID(catalog.PgClassOID))
+	case "pg_relation_is_publishable", "pg_get_replica_identity_index":
+		a.names.Use(a.names.Catalog.RelationByOID(catalog.PgClassOID))
+	case "obj_description", "col_description":
+		a.names.Use(a.names.Catalog.Relation(catalog.PgCatalogOID, "pg_description"))
+	}
 }
