@@ -4,7 +4,6 @@ package local
 
 import (
 	"maps"
-	"slices"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/raftlog"
@@ -97,22 +96,31 @@ func (s *State) clone() *State {
 	return next
 }
 
-// Define returns the state after DDL, which leaves some relations and restarts some sequences. A table loses its statistics when one of its columns
-// is dropped or gets another type.
+// Define returns the state after DDL, which leaves some relations and restarts some sequences.
 func (s *State) Define(relations *catalog.Local, restarts []catalog.SequenceRestart) *State {
 	next := s.clone()
 	next.relations = relations
 	maps.DeleteFunc(next.sequences, func(oid uint32, _ *Sequence) bool { return relations.Relation(oid) == nil })
-	maps.DeleteFunc(next.statistics, func(oid uint32, _ *statistics.Local) bool {
-		was, is := s.relations.Relation(oid), relations.Relation(oid)
-		return is == nil || !slices.EqualFunc(was.Columns, is.Columns[:len(was.Columns)], func(a, b *catalog.Column) bool {
-			return a.Type == b.Type && a.Collation == b.Collation && a.Dropped == b.Dropped
-		})
-	})
+	maps.DeleteFunc(next.statistics, func(oid uint32, _ *statistics.Local) bool { return relations.Relation(oid) == nil })
+	for oid, found := range next.statistics { // in any order: each for itself
+		if changed := changedColumns(s.relations.Relation(oid), relations.Relation(oid)); changed != nil {
+			next.statistics[oid] = found.Without(oid, changed)
+		}
+	}
 	for _, r := range restarts {
 		next.sequences[r.Sequence] = &Sequence{r.Value, r.Called}
 	}
 	return next
+}
+
+// changedColumns returns the columns that a table has lost, or that have got another type or collation.
+func changedColumns(was, is *catalog.Relation) (nums []int16) {
+	for _, c := range was.LiveColumns() {
+		if now := is.Columns[c.Num-1]; now.Dropped || now.Type != c.Type || now.Collation != c.Collation {
+			nums = append(nums, c.Num)
+		}
+	}
+	return nums
 }
 
 // Analyzed returns the state in which a table has some statistics.
