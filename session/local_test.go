@@ -11,11 +11,16 @@ import (
 	"polyreme/raftlog"
 )
 
-// Plain temporary tables cost no entry, and no other session learns of them.
+// Temporary tables cost no entry, and no other session learns of them.
 func TestLocalTablesStayOutOfTheLog(t *testing.T) {
 	c := sqltest.Start(t, 2)
 	own, other := c.Nodes[1].Connect(), c.Nodes[0].Connect()
 	sqltest.Expect(t, other, "CREATE TABLE kept AS SELECT generate_series(1, 100) AS id", "")
+	sqltest.Expect(t, other, `CREATE EXTENSION citext; CREATE TYPE mood AS ENUM ('sad', 'glad'); CREATE DOMAIN small AS int CHECK (VALUE < 10);
+		CREATE COLLATION plain FROM "C"; CREATE FUNCTION twice(int) RETURNS int IMMUTABLE RETURN 2 * $1; CREATE ROLE reader;
+		CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+		CREATE TABLE rich (id serial PRIMARY KEY, m mood DEFAULT 'sad', s small CHECK (twice(s) > 0), c citext UNIQUE, w text COLLATE plain);
+		CREATE INDEX ON rich (twice(s)); COMMENT ON COLUMN rich.m IS 'a mood'; ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO reader`, "")
 	sqltest.Expect(t, own, "CREATE TEMP TABLE first (n int)", "") // The node reserves some OIDs.
 	var entries atomic.Int64
 	c.Watch(func(*raftlog.Entry) { entries.Add(1) })
@@ -27,6 +32,12 @@ func TestLocalTablesStayOutOfTheLog(t *testing.T) {
 		"BEGIN; CREATE TEMP TABLE staged ON COMMIT DROP AS TABLE kept; SELECT FROM pg_class; COMMIT",
 		"BEGIN; CREATE TEMP TABLE one ON COMMIT DROP AS TABLE kept; CREATE TEMP TABLE two ON COMMIT DROP AS SELECT * FROM one JOIN kept USING (id); COMMIT",
 		"CREATE TEMP TABLE emptied (n int) ON COMMIT DELETE ROWS", "INSERT INTO emptied VALUES (1)", "TRUNCATE t RESTART IDENTITY",
+		"CREATE TEMP TABLE copy (LIKE rich INCLUDING ALL)", "INSERT INTO copy (id, s, c) VALUES (1, 1, 'a')", "COMMENT ON TABLE copy IS 'a copy'",
+		"CREATE TRIGGER pass BEFORE INSERT ON copy FOR EACH ROW EXECUTE FUNCTION pass()", "GRANT INSERT ON copy TO reader",
+		"CREATE TEMP TABLE child (id int REFERENCES copy ON DELETE CASCADE DEFERRABLE INITIALLY DEFERRED, r int4range, EXCLUDE USING gist (r WITH &&))",
+		"INSERT INTO child VALUES (1, '[1,2)')", "DELETE FROM copy", "CREATE TEMP VIEW joined AS SELECT * FROM copy JOIN child USING (id)", "TABLE joined",
+		"CREATE POLICY few ON copy USING (s < 5)", "CREATE RULE never AS ON UPDATE TO child DO INSTEAD NOTHING", "ALTER TABLE copy RENAME TO renamed",
+		"CREATE TEMP TABLE parted (m mood) PARTITION BY LIST (m)", "CREATE TEMP TABLE part PARTITION OF parted DEFAULT", "INSERT INTO parted VALUES ('sad')",
 		"DISCARD TEMP", "CREATE TEMP TABLE t (LIKE kept)",
 	} {
 		if got := sqltest.Run(own, sql); strings.HasPrefix(got, "ERROR") || entries.Swap(0) > 0 {
@@ -88,7 +99,7 @@ func TestLocalTablesKeepTheirRows(t *testing.T) {
 			sqltest.Expect(t, own, end, "")
 			compare(end)
 		}
-		sqltest.Expect(t, own, "INSERT INTO mine TABLE model; INSERT INTO model TABLE model; CREATE TEMP VIEW over AS TABLE mine", "")
+		sqltest.Expect(t, own, "INSERT INTO mine TABLE model; INSERT INTO model TABLE model; CREATE TEMP VIEW over AS SELECT FROM mine, shared", "")
 		compare("CREATE VIEW")
 		sqltest.Expect(t, other, "SELECT count(*) FROM pg_class WHERE relname = 'mine'", "1")
 	}
@@ -121,4 +132,18 @@ func TestLocalTablesShareTheOutcome(t *testing.T) {
 	sqltest.Expect(t, other, "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT count(*) FROM shared; INSERT INTO shared VALUES (1); COMMIT", "")
 	sqltest.Expect(t, own, "INSERT INTO shared VALUES (2); COMMIT", "ERROR 40001")
 	sqltest.Expect(t, own, "ROLLBACK; SELECT (n, to_regclass('more')) FROM mine", "(1,)")
+}
+
+// What a local table needs is pinned for as long as the table lasts, and pg_locks does not show that.
+func TestPinsOfLocalTables(t *testing.T) {
+	c := sqltest.Start(t, 3)
+	own, other := c.Nodes[1].Connect(), c.Nodes[2].Connect()
+	sqltest.Expect(t, other, "CREATE TYPE mood AS ENUM ('sad')", "")
+	sqltest.Expect(t, own, "CREATE TEMP TABLE mine (m mood)", "")
+	sqltest.Expect(t, other, "DROP TYPE mood", "ERROR 2BP01")
+	sqltest.Expect(t, other, "SELECT count(*) FROM pg_locks WHERE relation = 'pg_type'::regclass", "0")
+	sqltest.Expect(t, own, "BEGIN; DROP TABLE mine; ROLLBACK", "")
+	sqltest.Expect(t, other, "DROP TYPE mood", "ERROR 2BP01")
+	sqltest.Expect(t, own, "DISCARD ALL", "")
+	sqltest.Expect(t, other, "DROP TYPE mood", "")
 }

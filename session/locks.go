@@ -104,7 +104,9 @@ func (s *functions) listRowLocks() []builtin.Row {
 	rows := make([]builtin.Row, 0, len(list))
 	for _, h := range list {
 		kind := "tuple"
-		if h.Item.Key.Scope == locks.WholeTable {
+		if plans.IsPin(h.Item) {
+			continue
+		} else if h.Item.Key.Scope == locks.WholeTable {
 			kind = "relation"
 		}
 		rows = append(rows, builtin.Row{

@@ -1,7 +1,6 @@
 package sqlfsm
 
 import (
-	"context"
 	"errors"
 	"slices"
 
@@ -212,27 +211,25 @@ func (w *Workspace) CheckConstraints(waits func(oid uint32) bool) error {
 	return violated
 }
 
-// BlameParent turns an error of CheckConstraints into one of the referenced table, if the transaction has taken the key away: it has
-// written that table, and the committed state has the key.
-func (s *Store) BlameParent(ctx context.Context, violation *pgerr.Error, wrote map[uint32]bool) error {
-	return s.Read(ctx, func(conn *sqlite.Conn) error {
-		keys, err := foreignKeys(conn)
-		at := slices.IndexFunc(keys, func(k foreignKey) bool { return k.name == violation.Constraint })
-		if err != nil || at < 0 {
-			return err
-		}
-		key, value := &keys[at], make([]types.Value, len(keys[at].parentKey))
-		if parent, _ := userTable(key.parent); !wrote[parent] {
-			return nil
-		} else if _, err := raftlog.DecodeValues([]byte(violation.Detail), value); err != nil {
-			return err
-		}
-		there, err := present(conn, key.parent, key.parentKey, value)
-		if there {
-			violation.DataType = RawReferenced
-		}
+// BlameParent turns an error of another workspace's CheckConstraints into one of the referenced table, if that workspace's transaction has
+// taken the key away: it has written that table, and this workspace, which has the committed state, has the key.
+func (w *Workspace) BlameParent(violation *pgerr.Error, wrote map[uint32]bool) error {
+	keys, err := foreignKeys(w.Conn)
+	at := slices.IndexFunc(keys, func(k foreignKey) bool { return k.name == violation.Constraint })
+	if err != nil || at < 0 {
+		return w.Err(err)
+	}
+	key, value := &keys[at], make([]types.Value, len(keys[at].parentKey))
+	if parent, _ := userTable(key.parent); !wrote[parent] {
+		return nil
+	} else if _, err := raftlog.DecodeValues([]byte(violation.Detail), value); err != nil {
 		return err
-	})
+	}
+	there, err := present(w.Conn, key.parent, key.parentKey, value)
+	if there {
+		violation.DataType = RawReferenced
+	}
+	return w.Err(err)
 }
 
 func textsOf(values []types.Value) (texts []string) {

@@ -162,7 +162,7 @@ func NewClient(node *Node, host Host, pid uint32, state *settings.State, listene
 		node: node, host: host, pid: pid, random: rand.NewChaCha8(seed), listener: listener, settings: state, base: state,
 		locks: node.Locks.NewHolder(pid), lockedAt: map[uint32]lockedTable{}, drawn: sessionValues{values: map[uint32]int64{}},
 	}
-	c.use = c.usage.Use
+	c.use, c.locals.pins = c.usage.Use, node.Locks.NewHolder(pid)
 	c.advisory = advisorylock.Session{Client: advisoryClient{c}, Holders: node.Advisory, PID: int64(pid)}
 	return c
 }

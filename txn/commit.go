@@ -179,7 +179,7 @@ func (t *Transaction) checkForeignKeys(ctx context.Context, waits func(constrain
 			return failure
 		}
 		violation := pgerr.From(err)
-		if err := t.node.Store.BlameParent(ctx, violation, t.script.Wrote); err != nil {
+		if err := t.blameParent(ctx, violation); err != nil {
 			return err
 		}
 		children, err := t.scope(nil).Referring(cat, violation)
@@ -192,6 +192,21 @@ func (t *Transaction) checkForeignKeys(ctx context.Context, waits func(constrain
 			return plan.TranslateError(cat, nil, violation, plans.RawValues, t.ValueEnv(cat))
 		}
 	}
+}
+
+// blameParent is sqlfsm.Workspace.BlameParent on the committed state.
+func (t *Transaction) blameParent(ctx context.Context, violation *pgerr.Error) error {
+	committed, err := t.openSpace(ctx, nil)
+	if err != nil {
+		return err
+	}
+	defer committed.close()
+	if t.locals.pages.Count() > 0 {
+		if err := committed.AttachLocal(t.locals.pages); err != nil {
+			return err
+		}
+	}
+	return committed.BlameParent(violation, t.script.Wrote)
 }
 
 // awaitChildren takes the locks of rows that violate a deferred foreign key. again tells that it has waited for them, and that the

@@ -39,7 +39,7 @@
 //
 // SERIALIZABLE adds that what was read must be unchanged, too (serializable.go).
 //
-// What a transaction does to plain temporary tables stays with its session (local.go).
+// What a transaction does to temporary tables stays with its session (local.go, needs.go).
 //
 // # How a query runs
 //

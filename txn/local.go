@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
@@ -32,13 +33,15 @@ import (
 // locals is what a session has of its local relations between two transactions.
 type locals struct {
 	state *local.State
-	pages *spill.Pages // nil while it has no table
+	pages *spill.Pages  // nil while it has no table
+	pins  *locks.Holder // of what they need (needs.go)
 }
 
 // drop forgets all.
 func (l *locals) drop() {
 	l.pages.Close()
-	*l = locals{}
+	l.pins.Release(0)
+	*l = locals{pins: l.pins}
 }
 
 // localState is the state that the next statement sees.
@@ -216,11 +219,15 @@ type sealed struct {
 func (t *Transaction) sealLocal(ctx context.Context) (err error) {
 	if t.created = t.script.Created(); t.localState() == nil {
 		return nil
+	} else if err := t.checkLocalKeys(ctx); err != nil {
+		return err
 	} else if err := t.endLocal(ctx); err != nil {
 		return err
 	}
 	if t.sealed.state = t.localState(); !t.sealed.state.Relations().HasRelations() || !t.script.ChangesLocal() {
 		return nil
+	} else if err := t.pinNeeds(ctx, t.sealed.state.Relations()); err != nil {
+		return err
 	}
 	if err = t.enter(ctx); err == nil {
 		err = t.attachLocal()
@@ -231,21 +238,36 @@ func (t *Transaction) sealLocal(ctx context.Context) (err error) {
 	return err
 }
 
+// checkLocalKeys checks the deferred foreign keys of a transaction that has changed local tables. The log cannot do that for these.
+func (t *Transaction) checkLocalKeys(ctx context.Context) error {
+	if !t.script.ChangesLocal() {
+		return nil
+	} else if err := t.enter(ctx); err != nil {
+		return err
+	}
+	return t.checkDeferred(ctx)
+}
+
 // endLocal drops and empties the local tables with ON COMMIT.
 func (t *Transaction) endLocal(ctx context.Context) error {
 	st, cat, err := t.planOnCommit(ctx, true)
 	if st == nil || err != nil {
 		return err
 	}
-	p := &Portal{Plan: plans.New(st, ast.RawStmt{}, "", cat)}
 	if st.NewCatalog != nil && !st.NewCatalog.Local().HasRelations() { // The pages go as a whole.
-		t.script.Push(t.localStep(p))
+		t.script.Push(t.localStep(&Portal{Plan: plans.New(st, ast.RawStmt{}, "", cat)}))
 		return nil
 	}
+	return t.changeLocal(ctx, st, cat)
+}
+
+// changeLocal runs a change of local relations that has no statement of the client, and was planned for a catalog.
+func (t *Transaction) changeLocal(ctx context.Context, st *plan.Statement, cat *catalog.Catalog) error {
+	p := &Portal{Plan: plans.New(st, ast.RawStmt{}, "", cat)}
 	if err := cmp.Or(t.protectQueries(p.Plan), t.enter(ctx)); err != nil {
 		return err
 	}
-	_, err = t.runWrite(ctx, p)
+	_, err := t.runWrite(ctx, p)
 	return err
 }
 
@@ -256,6 +278,7 @@ func (t *Transaction) keepLocal(committed bool) {
 			t.sealed.pages.Keep()
 		}
 	}
+	t.unpinUnneeded()
 	if t.sealed.pages.Discard(); !t.locals.state.Relations().HasRelations() {
 		t.locals.pages.Close()
 		t.locals.pages = nil
@@ -288,7 +311,7 @@ func (c *Client) replicateFor(ctx context.Context, p *Portal) error {
 // replicate makes the session's schema a part of the replicated catalog, and with all its local relations too. Their rows keep their rowids.
 func (t *Transaction) replicate(ctx context.Context, p *Portal, all bool) (err error) {
 	state := t.localState()
-	what, rows := &plan.Replica{Schema: state.Relations().Schema()}, t.step(p, script.Rows)
+	what, rows := &plan.Replica{Local: state.Relations(), All: all}, t.step(p, script.Rows)
 	if err := t.protectQueries(p.Plan); err != nil {
 		return err
 	} else if err := t.enter(ctx); err != nil {
@@ -297,8 +320,8 @@ func (t *Transaction) replicate(ctx context.Context, p *Portal, all bool) (err e
 		return err
 	}
 	if all {
-		what.Relations, what.Sequences = state.Relations().Relations(), state.Sequences()
-		if err := t.takeLocalRows(ctx, p, what.Relations, rows); err != nil {
+		what.Sequences = state.Sequences()
+		if err := t.takeLocalRows(ctx, p, what.Local.Relations(), rows); err != nil {
 			return err
 		}
 	}
@@ -312,7 +335,8 @@ func (t *Transaction) replicate(ctx context.Context, p *Portal, all bool) (err e
 	} else if _, err := t.writeNow(ctx, creation); err != nil {
 		return err
 	}
-	rows.Plan, rows.Catalog = creation.Plan, t.withLocal(t.schema())
+	rows.Plan, rows.Catalog = creation.Plan.WithoutKeys(), t.withLocal(t.schema()) // A row may come before the one that it refers to.
+	rows.Open = t.space.Conn.DeferredForeignKeys()
 	if err := t.tryStep(ctx, rows); err != nil {
 		return err
 	}
@@ -330,7 +354,5 @@ func (t *Transaction) takeLocalRows(ctx context.Context, p *Portal, relations []
 			return t.workspaceFailed(ctx, err)
 		}
 	}
-	drop := &Portal{Plan: plans.New(plan.ForgetLocal(p.Plan.Catalog), ast.RawStmt{}, "", p.Plan.Catalog)}
-	_, err := t.runWrite(ctx, drop)
-	return err
+	return t.changeLocal(ctx, plan.ForgetLocal(p.Plan.Catalog), p.Plan.Catalog)
 }

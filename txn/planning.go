@@ -66,6 +66,11 @@ func (c *Client) Key(text string, params []uint32, literals *settings.State) pla
 // Plan plans a statement of text against a catalog. literals are the settings that its
 // constants were read under.
 func (c *Client) Plan(ctx context.Context, raw ast.RawStmt, text string, params []uint32, cat *catalog.Catalog, literals *settings.State) (*plans.Plan, error) {
+	if _, control := raw.Stmt.(*ast.TransactionStmt); !control {
+		if err := c.followNeeds(ctx); err != nil {
+			return nil, err
+		}
+	}
 	return c.planWith(ctx, raw, text, params, plans.Circumstances{Catalog: cat, Literals: literals, ByExecutor: !c.mayGoStraight()})
 }
 
@@ -134,6 +139,11 @@ func (c *Client) optionsOf(ctx context.Context, cat *catalog.Catalog, literals *
 // Refresh plans p again when the catalog has another version than it was made
 // for. The result columns must stay what the client was told.
 func (c *Client) Refresh(ctx context.Context, p *Portal, cat *catalog.Catalog) error {
+	if p.Plan.Kind != plan.Utility && p.Plan.ForPart == 0 {
+		if err := c.followNeeds(ctx); err != nil {
+			return err
+		}
+	}
 	if cat = c.withLocal(cat); p.Plan.Fits(cat) {
 		return nil
 	}

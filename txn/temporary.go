@@ -14,7 +14,7 @@ import (
 	"polyreme/txn/plans"
 )
 
-// temporary is what a session knows of its temporary objects, which are in a schema pg_temp_<number>. Plain tables and sequences are
+// temporary is what a session knows of its temporary objects, which are in a schema pg_temp_<number>. Most relations are
 // local (local.go). The others are replicated like all other objects, and belong to the session for as long as it has the lock of that number.
 // So they end as advisory locks do: with the session, or when the cluster gives its node up.
 type temporary struct {
@@ -125,7 +125,7 @@ func (t *Transaction) planOnCommit(ctx context.Context, ofLocal bool) (*plan.Sta
 			empty, dirty[c.Relation] = append(empty, c.Relation), true
 		}
 	}
-	if len(drop)+len(dirty) == 0 && !t.changesSchema() {
+	if len(drop)+len(dirty) == 0 && !t.changesSchema() && t.localState() == t.script.Committed {
 		return nil, nil, nil
 	}
 	st, err := plan.EndTransaction(cat, t.temporary.schema(), drop, empty, func(oid uint32) bool { return dirty[oid] })

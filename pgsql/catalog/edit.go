@@ -23,6 +23,9 @@ type Edit struct {
 	restarts []SequenceRestart
 	rewrites []Rewrite // that Operations has found
 
+	onlyUsed    map[uint32]bool // relations that count as changed only because others come to refer to them
+	keepsGrants bool            // its new relations have their privileges already, and get no default ones
+
 	done *Catalog
 }
 
@@ -41,7 +44,7 @@ var ErrNeedsOIDs = errors.New("catalog: reserved OIDs are used up")
 
 // Edit starts a change of the schema.
 func (c *Catalog) Edit() *Edit {
-	e := &Edit{base: c, oids: &OIDs{Next: c.NextOID, End: math.MaxUint32}, changes: newChanges()}
+	e := &Edit{base: c, oids: &OIDs{Next: c.NextOID, End: math.MaxUint32}, changes: newChanges(), onlyUsed: map[uint32]bool{}}
 	e.Defaults = c.Defaults
 	return e
 }

@@ -112,7 +112,7 @@ func (e *Edit) settleGrants(next *Catalog) {
 		case r != nil && r.Policy != nil:
 			e.authorityVersion = e.Version()
 		case r != nil && r.Rule != nil, cmp.Or(e.base.Entity(oid), next.Entity(oid)) != nil && cmp.Or(was, is, &Object{}).Kind == 0: // nothing can be granted on them
-		case was == nil && is != nil:
+		case was == nil && is != nil && !e.keepsGrants:
 			e.grantDefaults(is)
 		case was != nil:
 			if e.follow(next, was); r != nil && r.RowType != 0 && e.base.Object(PgTypeOID, r.RowType) != nil { // an upgrade gives new ones
@@ -201,7 +201,6 @@ func (w *rowWriter) authority(e *Edit, c *Catalog) {
 // addGrants shows the changed privileges in PostgreSQL's columns.
 func (e *Edit) addGrants(w *opWriter) {
 	for _, oid := range sortedKeys(e.grants) {
-		w.add(setRelationVersionSQL, []types.Value{number(-int64(oid))})
 		w.add("UPDATE pg_attribute SET attacl = NULL WHERE attrelid = ?1 AND attacl NOTNULL", []types.Value{number(oid)})
 		for _, g := range e.grants[oid] {
 			if params := []types.Value{number(oid), types.ACLValue(g.list)}; g.sub == 0 {

@@ -1,9 +1,10 @@
 package catalog
 
 import (
+	"cmp"
 	"maps"
+	"reflect"
 	"slices"
-	"strings"
 	"sync/atomic"
 
 	"polyreme/pgsql/types"
@@ -11,15 +12,18 @@ import (
 
 // Local relations
 //
-// A temporary table or sequence that needs no object of the database is local: only its session knows it, and the log has nothing of it.
-// The session sees the replicated catalog with these relations laid over it (With). All other temporary objects are replicated, so that
-// other sessions meet their dependencies. docs/decisions/0138.
+// A temporary relation is local unless it is tied to a replicated one (needs.go): only its session knows it, and the log has nothing of it.
+// The session sees the replicated catalog with these relations laid over it (With). docs/decisions/0138.
 
 // Local is the set of a session's local relations. It is immutable, but only that session may use it. nil is the empty one.
 type Local struct {
 	schema    *Schema
 	relations map[uint32]*Relation // without indexes
-	last      *Catalog             // that With has made of it
+	comments  map[uint32][]comment // on these and their parts
+	grants    map[uint32][]grant
+	needs     []Named
+	followed  *Catalog
+	last      *Catalog // that With has made of it
 }
 
 // localVersions is added to the versions of local relations. No two definitions have the same, also after a rollback.
@@ -36,7 +40,7 @@ func (r *Relation) IsLocal() bool { return r != nil && IsLocalVersion(r.Version)
 // HasRelations tells whether there are any. The schema stays when the last one is dropped.
 func (l *Local) HasRelations() bool { return l != nil && len(l.relations) > 0 }
 
-// Relation returns a table or a sequence, or nil.
+// Relation returns one that is no index, or nil.
 func (l *Local) Relation(oid uint32) *Relation {
 	if l == nil {
 		return nil
@@ -44,7 +48,7 @@ func (l *Local) Relation(oid uint32) *Relation {
 	return l.relations[oid]
 }
 
-// Relations returns the tables and sequences in the order of their OIDs.
+// Relations returns those that are no indexes, in the order of their OIDs.
 func (l *Local) Relations() []*Relation {
 	if l == nil {
 		return nil
@@ -74,11 +78,12 @@ func (c *Catalog) With(l *Local) *Catalog {
 	case l == nil:
 		return base
 	case l.last == nil || l.last.replicated != base:
-		added := changes{relations: l.relations}
+		added := changes{relations: l.relations, comments: l.comments, grants: l.grants, authority: base.authority}
 		if base.schemas[l.schema.OID] == nil {
 			added.schemas = map[uint32]*Schema{l.schema.OID: l.schema}
 		}
 		l.last = base.with(&added, base.Version, base.NextOID)
+		l.last.withAuthority(&added)
 		l.last.replicated, l.last.local = base, l
 	}
 	return l.last
@@ -114,14 +119,12 @@ func (e *Edit) Place(own string, namesLocal bool) (Placement, *Catalog) {
 		return NeedsLocal, next
 	}
 	if l := e.base.local; l != nil {
-		gone := changes{relations: make(map[uint32]*Relation, len(l.relations))}
-		for oid := range l.relations { // in any order: it makes a map
-			gone.relations[oid] = nil
-		}
+		gone := changes{relations: emptied(l.relations), comments: emptied(l.comments), grants: emptied(l.grants), authority: next.authority}
 		if e.base.HasLocalSchema() {
 			gone.schemas = map[uint32]*Schema{l.schema.OID: nil}
 		}
 		next.replicated, next.local = next.with(&gone, next.Version, next.NextOID), l
+		next.replicated.withAuthority(&gone)
 	}
 	if schema != nil && (e.schemas[schema.OID] != nil || slices.ContainsFunc(e.Changed(), next.IsTemporary)) {
 		return NeedsSchema, next
@@ -129,65 +132,54 @@ func (e *Edit) Place(own string, namesLocal bool) (Placement, *Catalog) {
 	return InLog, next
 }
 
-// staysLocal tells whether the Edit changes nothing but relations that are local before and after it.
+// emptied returns the changes that take away all that a map has.
+func emptied[V any](m map[uint32]V) map[uint32]V {
+	gone := make(map[uint32]V, len(m))
+	for oid := range m { // in any order: it makes a map
+		gone[oid] = *new(V)
+	}
+	return gone
+}
+
+// home returns the relation that an object is, or is a part of; else 0.
+func (c *Catalog) home(oid uint32) uint32 {
+	if r := cmp.Or(c.relations.get(oid), c.Composite(types.OID(oid))); r != nil && r.Index != nil {
+		return r.Index.Table
+	} else if r != nil {
+		return r.OID
+	}
+	return c.constraintHome.get(oid)
+}
+
+// isLocal tells whether a relation is local, or is made by the Edit.
+func (e *Edit) isLocal(oid uint32) bool {
+	was := e.base.relations.get(oid)
+	return was.IsLocal() || was == nil && e.relations[oid] != nil
+}
+
+// staysLocal tells whether the Edit changes nothing but relations that are local before and after it, with their comments and privileges.
 func (e *Edit) staysLocal(schema *Schema) bool {
-	others := len(e.types) + len(e.functions) + len(e.extensions) + len(e.entities) + len(e.comments) + len(e.grants) + len(e.schemas)
+	others := len(e.types) + len(e.functions) + len(e.extensions) + len(e.entities) + len(e.schemas)
 	if e.base.schemas[schema.OID] == nil {
 		others-- // It makes the schema.
 	}
-	if len(e.relations) == 0 || others > 0 || e.shared != nil || e.authorityVersion != 0 {
+	if len(e.relations)+len(e.comments)+len(e.grants) == 0 || others > 0 || e.shared != nil || !reflect.DeepEqual(e.Defaults, e.base.Defaults) {
 		return false
 	}
-	isLocal := func(oid uint32) bool {
-		was := e.base.relations.get(oid)
-		return was.IsLocal() || was == nil && e.relations[oid] != nil
-	}
+	next := e.Catalog()
+	needs := needList{cat: next, isLocal: e.isLocal}
 	for oid, r := range e.relations { // in any order: one is enough
-		if r == nil && e.base.relations.get(oid) == nil {
-			continue
-		} else if !isLocal(oid) || r != nil && (r.Schema != schema.OID || !r.standsAlone(isLocal)) {
+		switch {
+		case r == nil && e.base.relations.get(oid) == nil, r != nil && r.Sequence != nil && e.onlyUsed[oid]:
+		case !e.isLocal(oid), r != nil && r.Schema != schema.OID && !e.isLocal(r.On()):
 			return false
+		case r != nil:
+			needs.relation(r)
 		}
 	}
-	return true
-}
-
-// standsAlone tells whether a relation is a plain table or a sequence that refers only to what is built in, and to local relations.
-func (r *Relation) standsAlone(isLocal func(oid uint32) bool) bool {
-	if r.Sequence != nil {
-		return r.Sequence.OwnedBy == 0 || isLocal(r.Sequence.OwnedBy)
-	}
-	if r.Kind != KindTable || r.Foreign != nil || r.Key != nil || r.Parents != nil || r.HasSubclass || r.HasTriggers || r.HasRules ||
-		r.RowSecurity != (RowSecurity{}) || r.OfType+r.Tablespace+r.Method != 0 {
-		return false
-	}
-	var oids []uint32
-	var texts []string
-	for _, c := range r.LiveColumns() {
-		oids, texts = append(oids, uint32(c.Type), uint32(c.Domain), c.Collation), append(texts, c.Default)
-	}
-	for k := range r.AllConstraints {
-		if texts = append(texts, k.Expr); k.Kind == ForeignKey || k.Kind == Exclusion || k.Kind != PrimaryKey && k.Kind != Unique && !k.Validated {
-			return false
-		}
-	}
-	for _, i := range r.Indexes {
-		if oids, texts = append(oids, i.Tablespace), append(texts, i.Where); i.Invalid || i.Excludes != nil {
-			return false
-		}
-		for _, key := range i.Columns {
-			oids, texts = append(oids, uint32(key.Type), key.OpClass, key.Collation), append(texts, key.Expr)
-		}
-	}
-	return !slices.ContainsFunc(oids, func(oid uint32) bool { return oid >= FirstUserOID }) &&
-		!slices.ContainsFunc(texts, func(text string) bool { return text != "" && namesObjects(text, isLocal) })
-}
-
-// namesObjects tells whether an expression may need an object of the database other than a local relation.
-func namesObjects(text string, isLocal func(oid uint32) bool) bool {
-	relations := UsedRelations(text)
-	return UsedFunctions(text) != nil || UsedOperators(text) != nil || UsedTypes(text) != nil || UsedCollations(text) != nil ||
-		strings.Count(text, "::reg") > len(relations) || slices.ContainsFunc(relations, func(oid uint32) bool { return !isLocal(oid) })
+	return !needs.tied && !slices.ContainsFunc(slices.Concat(sortedKeys(e.comments), sortedKeys(e.grants)), func(oid uint32) bool {
+		return !e.isLocal(cmp.Or(e.base.home(oid), next.home(oid)))
+	})
 }
 
 // touchesLocal tells whether the Edit changes a local relation or the local schema, or gives a column the row type of such a relation.
@@ -196,47 +188,83 @@ func (e *Edit) touchesLocal() bool {
 	if l == nil {
 		return false
 	}
-	isLocal := func(oid uint32) bool {
-		t := e.base.types.get(types.OID(oid))
-		return e.base.relations.get(oid).IsLocal() || t != nil && IsLocalVersion(t.Version) || oid == l.schema.OID
-	}
 	oids := slices.Concat(e.Changed(), sortedKeys(e.comments), sortedKeys(e.grants))
 	for _, r := range e.relations { // in any order: one is enough
 		for i := 0; r != nil && i < len(r.Columns); i++ {
 			oids = append(oids, uint32(r.Columns[i].Type))
 		}
 	}
-	return slices.ContainsFunc(oids, isLocal)
+	return slices.ContainsFunc(oids, func(oid uint32) bool { return oid == l.schema.OID || l.relations[e.base.home(oid)] != nil })
 }
 
 // nextLocal returns the local relations after an Edit that staysLocal.
 func (e *Edit) nextLocal(schema *Schema) *Local {
-	next := &Local{schema: schema, relations: map[uint32]*Relation{}}
-	if l := e.base.local; l != nil {
-		maps.Copy(next.relations, l.relations)
-	}
+	was := cmp.Or(e.base.local, &Local{})
+	next := &Local{schema: schema, comments: updated(was.comments, e.comments), grants: updated(was.grants, e.grants), followed: e.base.Replicated()}
+	next.relations = map[uint32]*Relation{}
+	maps.Copy(next.relations, was.relations)
 	if e.base.schemas[schema.OID] == nil {
 		schema.Version = localVersions // The log may never reach the version that the Edit has given it.
+	}
+	maps.DeleteFunc(e.relations, func(oid uint32, _ *Relation) bool { return !e.isLocal(oid) })
+	for oid := range was.relations { // in any order: each for itself
+		if e.authorityVersion != 0 { // Plans learn of other privileges and policies from the versions of their relations.
+			e.Relation(oid)
+		}
 	}
 	for oid, r := range e.relations { // in any order: it makes a map
 		if delete(next.relations, oid); r != nil {
 			next.relations[oid], r.Version = r, localVersions+lastLocalVersion.Add(1)
 		}
 	}
+	needs := needList{cat: e.Catalog(), isLocal: e.isLocal}
+	for _, r := range next.relations { // in any order: the list is sorted
+		needs.relation(r)
+	}
+	next.needs = needs.sorted()
 	return next
+}
+
+// updated returns a map of lists with some of them replaced. It has no empty one.
+func updated[V any](lists, by map[uint32][]V) map[uint32][]V {
+	next := map[uint32][]V{}
+	maps.Copy(next, lists)
+	maps.Copy(next, by)
+	maps.DeleteFunc(next, func(_ uint32, list []V) bool { return len(list) == 0 })
+	return next
+}
+
+// KeepLocal takes back all that the Edit has done to the replicated catalog.
+func (e *Edit) KeepLocal() {
+	replicated := func(oid uint32) bool { return !e.isLocal(e.base.home(oid)) }
+	maps.DeleteFunc(e.relations, func(oid uint32, _ *Relation) bool { return replicated(oid) })
+	maps.DeleteFunc(e.comments, func(oid uint32, _ []comment) bool { return replicated(oid) })
+	clear(e.types)
+	clear(e.functions)
+	clear(e.extensions)
+	clear(e.entities)
 }
 
 // Restarts returns the states that the Edit gives sequences.
 func (e *Edit) Restarts() []SequenceRestart { return e.restarts }
 
-// Replicate adds local relations to a replicated catalog, and their schema unless that is there. It returns the copies that it has added.
-func (e *Edit) Replicate(schema *Schema, relations []*Relation) (copies []*Relation) {
-	if e.base.schemas[schema.OID] == nil {
-		e.schemas[schema.OID] = new(*schema)
+// Replicate adds the schema of some local relations to a replicated catalog, unless it is there. With all it adds the relations too, and
+// returns their copies.
+func (e *Edit) Replicate(l *Local, all bool) (copies []*Relation) {
+	if e.base.schemas[l.schema.OID] == nil {
+		e.schemas[l.schema.OID] = new(*l.schema)
 	}
-	for _, r := range relations {
+	if !all {
+		return nil
+	}
+	for _, r := range l.Relations() {
 		e.relations[r.OID] = r.clone()
 		copies = append(copies, e.relations[r.OID])
+	}
+	maps.Copy(e.comments, l.comments)
+	maps.Copy(e.grants, l.grants)
+	if e.keepsGrants = true; len(l.grants) > 0 {
+		e.authorityVersion = e.Version()
 	}
 	return copies
 }
@@ -252,6 +280,12 @@ func (c *Catalog) LocalOperations(to *Local) []Op {
 		if oid := l.schema.OID; c.schemas[oid] != next.schemas[oid] {
 			e.schemas[oid] = next.schemas[oid]
 		}
+		for oid := range l.comments { // in any order: it makes a map
+			e.comments[oid] = next.comments.get(oid)
+		}
+		for oid := range l.grants { // in any order: it makes a map
+			e.grants[oid] = next.grants.get(oid)
+		}
 		for _, r := range l.Relations() {
 			if was, is := c.local.Relation(r.OID), to.Relation(r.OID); was != is {
 				if e.relations[r.OID] = is; was == nil && is.Sequence != nil {
@@ -261,5 +295,7 @@ func (c *Catalog) LocalOperations(to *Local) []Op {
 		}
 	}
 	e.done = next
-	return e.rowOperations().ops
+	w := e.rowOperations()
+	e.addGrants(w)
+	return w.ops
 }

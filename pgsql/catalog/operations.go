@@ -138,14 +138,14 @@ func (e *Edit) addSequences(w *opWriter) {
 }
 
 // addVersions records the schema version, those of the changed relations and schemas, by
-// which Next finds them, and the next OID. Relation 0 is the whole schema, and the comments
+// which Next finds them, and the next OID. Relation 0 is the whole schema, and the comments and privileges
 // on an object have its OID with a minus: they do not change what it is.
 func (e *Edit) addVersions(w *opWriter, next *Catalog) {
 	w.add(nextVersionSQL, nil)
 	for _, oid := range e.Changed() {
 		w.add(setRelationVersionSQL, []types.Value{number(oid)})
 	}
-	for _, oid := range sortedKeys(e.comments) {
+	for _, oid := range slices.Concat(sortedKeys(e.comments), sortedKeys(e.grants)) {
 		w.add(setRelationVersionSQL, []types.Value{types.IntValue(-int64(oid))})
 	}
 	if next.NextOID != e.base.NextOID {

@@ -81,6 +81,11 @@ func (e *Edit) Rewrites() []Rewrite {
 			all = append(all, Rewrite{Class: was.Class, OID: oid, Deletes: true})
 		}
 	}
+	for _, oid := range sortedKeys(e.extensions) {
+		if e.extensions[oid] == nil {
+			all = append(all, Rewrite{Class: PgExtensionOID, OID: oid, Deletes: true})
+		}
+	}
 	if e.shared != nil {
 		stays := make(map[Member]bool, len(e.shared.Members))
 		for _, m := range e.shared.Members {

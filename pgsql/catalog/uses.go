@@ -27,6 +27,9 @@ func (e *Edit) touchUsed() {
 			if old := e.base.relations.get(used); old == nil || old.System || slices.Contains(before, used) {
 				continue
 			}
+			if _, changed := e.relations[used]; !changed {
+				e.onlyUsed[used] = true
+			}
 			e.Relation(used)
 		}
 	}

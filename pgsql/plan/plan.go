@@ -187,6 +187,7 @@ type SchemaChange struct {
 
 	Placement     catalog.Placement
 	LocalRestarts []catalog.SequenceRestart // the states that it gives local sequences
+	Restriction   ddl.Restriction
 }
 
 // Command is the statement's name in messages: its tag without the oid that INSERT once

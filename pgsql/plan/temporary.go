@@ -36,11 +36,41 @@ func (a planner) finishTemporary(st *Statement) {
 // Replica is what a session gives the replicated catalog of its local objects.
 type Replica = ddl.Replica
 
+// Restriction has what a statement drops without CASCADE.
+type Restriction = ddl.Restriction
+
 // Replicate plans the creation of these in the replicated catalog.
 func Replicate(what *Replica, opt lookup.Options) (*Statement, error) {
 	opt.Catalog = opt.Catalog.Replicated()
 	a := newPlanner("", opt, analyze.CatalogText)
 	return a.finished(func() *Statement { return a.authorizedChange(ddl.New(a.analyzer).Replicate(what)) })
+}
+
+// FollowDrops plans what happens to the local relations of a catalog when some objects that they need are dropped with CASCADE. It returns
+// nil where nothing does.
+func FollowDrops(cat *catalog.Catalog, gone []catalog.Named) (*Statement, error) {
+	return planLocal(cat, func(d *ddl.Planner) *ddl.Change { return d.FollowDrops(gone) })
+}
+
+// FollowDefinitions plans what the local tables of a catalog need because domains and functions have changed since
+// catalog.Local.Followed. It returns nil where they need nothing.
+func FollowDefinitions(cat *catalog.Catalog) (*Statement, error) {
+	earlier := localPlanner(cat.Local().Followed().With(cat.Local()))
+	return planLocal(cat, func(d *ddl.Planner) *ddl.Change { return d.FollowDefinitions(ddl.New(earlier.analyzer)) })
+}
+
+func localPlanner(cat *catalog.Catalog) planner {
+	return newPlanner("", lookup.Options{Catalog: cat, SearchPath: []string{cat.Local().Schema().Name}}, analyze.CatalogText)
+}
+
+func planLocal(cat *catalog.Catalog, change func(*ddl.Planner) *ddl.Change) (*Statement, error) {
+	a := localPlanner(cat)
+	return a.finished(func() *Statement {
+		if c := change(ddl.New(a.analyzer)); c != nil {
+			return a.authorizedChange(c)
+		}
+		return nil
+	})
 }
 
 // ForgetLocal plans the drop of all local objects of a catalog, which are about to be replicated.

@@ -166,6 +166,14 @@ func (c *Conn) SchemaTable(name string) string {
 	return "sqlite_schema"
 }
 
+// SchemaTables returns an item of FROM with the rows of sqlite_schema of both databases.
+func (c *Conn) SchemaTables() string {
+	if !c.HasLocal() {
+		return "sqlite_schema"
+	}
+	return "(SELECT * FROM main.sqlite_schema UNION ALL SELECT * FROM " + localName + ".sqlite_schema)"
+}
+
 // treeOf returns the b-tree of the database that has a table.
 func (c *Conn) treeOf(table *lib.TTable) uintptr {
 	if c.HasLocal() && table.FpSchema == c.database(localPlace).FpSchema {

@@ -1,6 +1,9 @@
 package plans
 
 import (
+	"slices"
+
+	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 )
@@ -19,4 +22,34 @@ func (p *Plan) ShowsLocal() bool {
 // NeedsLocal tells whether the statement, or a STABLE function that it calls, may read what only a workspace of its session has.
 func (p *Plan) NeedsLocal() bool {
 	return p.NamesLocal || p.ShowsLocal() || p.Catalog.Local().HasRelations() && p.Effects.Has(effect.ReadsByCalls)
+}
+
+// needLocks returns the locks that keep others from dropping what the local relations need, for a statement that uses or defines one.
+func (p *Plan) needLocks() (items []locks.Item) {
+	if !p.NamesLocal && !p.IsLocal() {
+		return nil
+	}
+	needs := p.Catalog.Local().Needs()
+	if p.NewCatalog != nil {
+		needs = slices.Concat(needs, p.NewCatalog.Local().Needs())
+	}
+	for _, n := range needs {
+		items = append(items, RewriteLock(catalog.Rewrite{Class: n.Class, OID: n.OID, Needed: true}))
+	}
+	return items
+}
+
+// Pins returns the pins of some objects in a mode. A pin is the lock of a row that the object's system catalog does not have, so only
+// those meet it who ask for it.
+func Pins(objects []catalog.Named, m locks.Mode) []locks.Item {
+	items := make([]locks.Item, len(objects))
+	for i, o := range objects {
+		items[i] = locks.OnRow(o.Class, -int64(o.OID), m)
+	}
+	return items
+}
+
+// IsPin tells whether a lock is one of Pins.
+func IsPin(it locks.Item) bool {
+	return it.Key.Relation < catalog.FirstUserOID && it.Key.Row < 0 && !IsNameLock(it)
 }

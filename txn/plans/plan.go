@@ -120,6 +120,7 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 	}
 	p.Simple, p.StraightLocks = simple(st, cat), straightLocks(st, cat)
 	p.TableLocks, p.descendants = tableLocks(st, raw.Stmt, cat)
+	p.TableLocks = append(p.needLocks(), p.TableLocks...)
 	if st.Modify != nil {
 		for _, part := range st.Modify.Parts {
 			planned := New(part, raw, text, cat)
@@ -302,6 +303,13 @@ func (p *Plan) Without(n int) *Plan {
 	st := *p.Statement
 	st.Columns = st.Columns[:len(st.Columns)-n]
 	return New(&st, p.Raw, p.Text, p.Catalog)
+}
+
+// WithoutKeys returns the plan for a step whose rows are not checked against foreign keys.
+func (p *Plan) WithoutKeys() *Plan {
+	next, st := *p, *p.Statement
+	next.Statement, st.KeysOff = &st, true
+	return &next
 }
 
 // Replanning returns the circumstances for another plan of the statement. Once a statement is under way it keeps the

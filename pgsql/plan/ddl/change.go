@@ -30,6 +30,7 @@ type Change struct {
 
 	Placement     catalog.Placement
 	LocalRestarts []catalog.SequenceRestart // the states that it gives local sequences
+	Restriction   Restriction
 
 	planner *Planner // that has edited the catalog, or nil
 }
@@ -58,7 +59,9 @@ func (d *Planner) Finish() *Change {
 		for _, op := range d.Edit.Operations() {
 			c.Ops = append(c.Ops, emit.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets})
 		}
-		c.Rewrites = d.Edit.Rewrites()
+		if c.Rewrites = d.Edit.Rewrites(); d.restricted != nil {
+			c.Restriction = Restriction{d.Edit.DroppedNeeds(), d.restricted}
+		}
 	}
 	c.Ops = append(c.Ops, d.ops...)
 	c.Changed, c.Refiled = d.Edit.Changed(), d.refiled

@@ -178,11 +178,7 @@ func (d *dropper) run() {
 	}
 	d.followMembers()
 	d.report()
-	d.dropTypeUsers()
-	for _, oid := range d.order {
-		d.detachReferences(oid)
-	}
-	d.dropRelations()
+	d.dropCollected()
 	for _, oid := range slices.Sorted(maps.Keys(d.types)) {
 		if t := d.names.Catalog.Declared(oid); d.types[oid] && t != nil && t.OID == oid && t.Relation == 0 && t.Extension == 0 {
 			d.Edit.DropType(t.OID)
@@ -206,6 +202,15 @@ func (d *dropper) run() {
 	for _, oid := range d.schemas {
 		d.Edit.DropSchema(oid)
 	}
+}
+
+// dropCollected drops the relations that go, and the parts that go of the others.
+func (d *dropper) dropCollected() {
+	d.dropTypeUsers()
+	for _, oid := range d.order {
+		d.detachReferences(oid)
+	}
+	d.dropRelations()
 }
 
 // collect notes that an object goes, and what depends on it.
@@ -437,21 +442,23 @@ func (d *dropper) note(object, on string) {
 // report raises 2BP01 for RESTRICT, or tells what CASCADE drops.
 func (d *dropper) report() {
 	d.checkMembersStay()
-	if len(d.blockers) == 0 {
-		return
-	}
-	if !d.cascade {
-		e := &pgerr.Error{Code: pgerr.DependentObjectsStillExist, Message: "cannot drop desired object(s) because other objects depend on them"}
-		if len(d.roots) == 1 {
-			e.Message = "cannot drop " + d.roots[0].name + " because other objects depend on it"
-		}
-		e.Detail = strings.Join(d.blockers, "\n")
-		e.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
-		d.fail(-1, e)
-	}
-	if !d.quiet {
+	switch {
+	case !d.cascade && len(d.blockers) > 0:
+		d.fail(-1, d.refusal(strings.Join(d.blockers, "\n")))
+	case !d.cascade:
+		d.restricted = d.refusal("A temporary relation of another session depends on what would be dropped.")
+	case !d.quiet && len(d.blockers) > 0:
 		d.cascadeNotice()
 	}
+}
+
+func (d *dropper) refusal(detail string) *pgerr.Error {
+	e := &pgerr.Error{Code: pgerr.DependentObjectsStillExist, Message: "cannot drop desired object(s) because other objects depend on them"}
+	if len(d.roots) == 1 {
+		e.Message = "cannot drop " + d.roots[0].name + " because other objects depend on it"
+	}
+	e.Detail, e.Hint = detail, "Use DROP ... CASCADE to drop the dependent objects too."
+	return e
 }
 
 // cascadeNotice tells what CASCADE drops.

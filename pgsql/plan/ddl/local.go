@@ -1,10 +1,13 @@
 package ddl
 
 import (
+	"reflect"
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgwire/pgerr"
 )
 
 // namesLocal tells whether the statement may tie something to a local relation (catalog.Local). CREATE TABLE only copies from the
@@ -29,14 +32,14 @@ func placementOf(tables []*catalog.Relation) catalog.Placement {
 
 // Replica is what a session gives the replicated catalog of its local objects.
 type Replica struct {
-	Schema    *catalog.Schema
-	Relations []*catalog.Relation
-	Sequences []catalog.SequenceRestart // the states of those among Relations
+	Local     *catalog.Local
+	All       bool                      // otherwise it gives only their schema
+	Sequences []catalog.SequenceRestart // the states of its sequences
 }
 
 // Replicate plans the creation of these objects, with empty tables.
 func (d *Planner) Replicate(what *Replica) *Change {
-	for _, r := range d.Edit.Replicate(what.Schema, what.Relations) {
+	for _, r := range d.Edit.Replicate(what.Local, what.All) {
 		if r.Stored() {
 			d.AddSQL(d.tableSQL(r, r.Physical))
 			d.createIndexes(r)
@@ -46,5 +49,59 @@ func (d *Planner) Replicate(what *Replica) *Change {
 		d.Edit.RestartSequence(s.Sequence, s.Value, s.Called)
 	}
 	d.names.Temporary = "" // Otherwise the relations would be local again.
+	return d.Finish()
+}
+
+// Restriction is about a statement that drops objects without CASCADE. It must fail if local relations of other sessions need one of them.
+type Restriction struct {
+	Objects []catalog.Named
+	Refusal *pgerr.Error
+}
+
+// FollowDrops plans what DROP … CASCADE of some objects does to the local relations. The catalog is an earlier one, which still has these
+// objects. It returns nil where nothing changes.
+func (d *Planner) FollowDrops(gone []catalog.Named) *Change {
+	cat, drop := d.names.Catalog, newDropper(d, ast.Cascade)
+	for _, n := range gone {
+		switch n.Class {
+		case catalog.PgClassOID:
+			drop.defaultsOf(cat.RelationByOID(n.OID), "", func(*catalog.Relation, *catalog.Column) bool { return false })
+		case catalog.PgExtensionOID:
+			drop.dropExtension(cat.ExtensionByOID(n.OID))
+		default:
+			drop.collect(d.rootOf(n))
+		}
+	}
+	d.Edit.KeepLocal()
+	d.ops = nil // They define tables anew, which FollowDefinitions does for the local ones.
+	drop.order = slices.DeleteFunc(drop.order, func(oid uint32) bool { return !cat.RelationByOID(oid).IsLocal() })
+	drop.typeUsers = slices.DeleteFunc(drop.typeUsers, func(u typeUser) bool { return !cat.RelationByOID(u.table).IsLocal() })
+	drop.dropCollected()
+	return d.finishFollowing()
+}
+
+// FollowDefinitions plans new definitions for the local tables and indexes that have the checks of a domain, or the body of a function, in
+// them as an earlier catalog had it. It returns nil where nothing changes.
+func (d *Planner) FollowDefinitions(earlier *Planner) *Change {
+	for _, r := range d.names.Catalog.Local().Relations() {
+		if !r.Stored() {
+			continue
+		}
+		if d.tableSQL(r, r.Physical) != earlier.tableSQL(r, r.Physical) {
+			d.add(d.defineOp(d.Edit.Relation(r.OID), r.Physical))
+		}
+		for _, i := range r.Indexes {
+			if i.Physical != "" && !i.Computed && !d.indexOnClient(r, i) && !earlier.indexOnClient(r, i) && !reflect.DeepEqual(d.indexOps(r, i), earlier.indexOps(r, i)) {
+				d.ops = slices.Concat(d.ops, d.dropIndexOps(i), d.indexOps(d.Edit.Relation(r.OID), i))
+			}
+		}
+	}
+	return d.finishFollowing()
+}
+
+func (d *Planner) finishFollowing() *Change {
+	if len(d.Edit.Changed()) == 0 {
+		return nil
+	}
 	return d.Finish()
 }

@@ -26,8 +26,9 @@ type Planner struct {
 	reshapes     bool                    // columns are added, dropped or renamed
 	createsTable bool                    // the statement is CREATE TABLE, with or without AS
 
-	named     []catalog.Address // the objects that DROP names
-	commented catalog.Address   // that of COMMENT
+	named      []catalog.Address // the objects that DROP names
+	commented  catalog.Address   // that of COMMENT
+	restricted *pgerr.Error      // Restriction.Refusal of a statement that drops without CASCADE, else nil
 
 	// materialized is the view whose rows the table has that is created, or nil.
 	materialized *catalog.View

@@ -1,0 +1,172 @@
+package catalog
+
+import (
+	"cmp"
+	"slices"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/types"
+)
+
+// What local relations need
+//
+// A local relation may use types, functions, sequences, extensions and entities of the replicated catalog. Its definition names them by
+// their OIDs, and its stored values stay right whatever ALTER does to them. That is not so for other relations: a view names its
+// tables by their names, and a stored row value has the attributes of its type with it. So a relation that uses one of those is replicated.
+
+// Needs returns the objects of the replicated catalog that the local relations use.
+func (l *Local) Needs() []Named {
+	if l == nil {
+		return nil
+	}
+	return l.needs
+}
+
+// Followed returns the replicated catalog that the local relations were last made to fit. It has all that they need.
+func (l *Local) Followed() *Catalog { return l.followed }
+
+// Follow notes that the local relations fit a later replicated catalog as they are.
+func (l *Local) Follow(later *Catalog) {
+	l.followed, l.needs = later, slices.DeleteFunc(slices.Clone(l.needs), later.Lacks)
+}
+
+// Lacks tells whether the catalog does not have an object that a local relation may need.
+func (c *Catalog) Lacks(n Named) bool { return c.VersionOf(n.OID) == 0 }
+
+// DroppedNeeds returns those of the objects that the Edit drops which a local relation of another session may need.
+func (e *Edit) DroppedNeeds() (dropped []Named) {
+	for _, r := range e.Rewrites() {
+		switch {
+		case !r.Deletes, r.Class == PgNamespaceOID, r.Class == PgAuthIDOID, r.Class == PgDatabaseOID:
+		case r.Class == PgClassOID && e.base.Sequence(r.OID) == nil:
+		case r.Class == PgTypeOID && (e.base.Composite(types.OID(r.OID)) != nil || e.base.types.get(types.OID(r.OID)) != e.base.Declared(types.OID(r.OID))):
+		default:
+			dropped = append(dropped, Named{Class: r.Class, OID: r.OID})
+		}
+	}
+	return dropped
+}
+
+// needList collects the needs of relations in a catalog.
+type needList struct {
+	cat     *Catalog
+	isLocal func(relation uint32) bool
+	needs   []Named
+	tied    bool // one of the relations uses what no local one can
+}
+
+func (n *needList) sorted() []Named {
+	slices.SortFunc(n.needs, func(a, b Named) int { return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.OID, b.OID)) })
+	return slices.Compact(n.needs)
+}
+
+func (n *needList) relation(r *Relation) {
+	n.tied = n.tied || r.Foreign != nil || r.OfType+r.Tablespace+r.Method != 0
+	for _, oid := range slices.Concat(r.uses(n.cat), r.Parents) {
+		switch used := n.cat.RelationByOID(oid); {
+		case used == nil, used.System, n.isLocal(oid):
+		case used.Sequence != nil && r.View == nil:
+			n.needs = append(n.needs, Named{Class: PgClassOID, OID: oid})
+		default:
+			n.tied = true
+		}
+	}
+	for _, c := range r.LiveColumns() {
+		n.declared(c.Type)
+		n.declared(c.Domain)
+		n.entity(c.Collation)
+		n.text(c.Default)
+	}
+	for k := range r.AllConstraints { // Its rows could not be replicated later if they violate a constraint.
+		n.tied = n.tied || (k.Kind == Check || k.Kind == ForeignKey || k.Kind == NotNull) && !k.Validated
+		n.text(k.Expr)
+	}
+	for _, i := range r.Indexes {
+		n.index(i)
+	}
+	for _, t := range r.Triggers {
+		n.function(t.Function)
+		n.text(t.When)
+	}
+	for i := 0; r.Key != nil && i < len(r.Key.Columns); i++ {
+		n.key(r.Key.Columns[i].Expr, r.Key.Columns[i].OpClass, r.Key.Columns[i].Collation)
+	}
+	if r.View != nil {
+		n.text(r.View.SQL)
+	}
+}
+
+func (n *needList) index(i *Index) {
+	n.tied = n.tied || i.Tablespace != 0 || i.Unbuilt
+	n.text(i.Where)
+	for _, key := range i.Columns {
+		n.declared(key.Type)
+		n.key(key.Expr, key.OpClass, key.Collation)
+	}
+	for _, oid := range i.Excludes {
+		n.operator(uint32(oid))
+	}
+}
+
+func (n *needList) key(expr string, class, collation uint32) {
+	n.text(expr)
+	n.entity(class)
+	n.entity(collation)
+	if builtIn := OpClassByOID(class); builtIn != nil {
+		n.extension(n.cat.Extension(builtIn.Extension))
+	}
+}
+
+// text adds what an expression or a query of the catalog names, but for relations.
+func (n *needList) text(text string) {
+	for _, oid := range UsedTypes(text) {
+		n.declared(oid)
+	}
+	for _, oid := range UsedFunctions(text) {
+		n.function(oid)
+	}
+	for _, oid := range UsedCollations(text) {
+		n.entity(oid)
+	}
+	replaceOperators(text, func(oid uint32) string { n.operator(oid); return "" })
+	scanTextSearch(text, func(_, oid uint32) string { n.entity(oid); return "" })
+}
+
+func (n *needList) declared(oid types.OID) {
+	switch t := n.cat.Declared(oid); {
+	case t == nil:
+	case t.Relation != 0 || n.cat.Composite(n.cat.BaseType(t.OID)) != nil || n.cat.Composite(types.RangeElem(t.OID)) != nil:
+		n.tied = true
+	case t.Extension != 0:
+		n.extension(n.cat.ExtensionByOID(t.Extension))
+	default:
+		n.needs = append(n.needs, Named{Class: PgTypeOID, OID: uint32(t.OID)})
+	}
+}
+
+func (n *needList) function(oid uint32) {
+	if f := n.cat.Function(oid); f != nil && f.Extension != 0 {
+		n.extension(n.cat.ExtensionByOID(f.Extension))
+	} else if f != nil {
+		n.needs = append(n.needs, Named{Class: PgProcOID, OID: oid})
+	}
+}
+
+func (n *needList) operator(oid uint32) {
+	if n.entity(oid); builtin.OperatorByOID(types.OID(oid)) != nil {
+		n.extension(n.cat.Extension(builtin.OperatorByOID(types.OID(oid)).Extension))
+	}
+}
+
+// entity adds nothing for an object that every database has.
+func (n *needList) entity(oid uint32) {
+	if x := n.cat.Entity(oid); x != nil {
+		n.needs = append(n.needs, Named{Class: x.Class, OID: oid})
+	}
+}
+
+func (n *needList) extension(x *Extension) {
+	if x != nil {
+		n.needs = append(n.needs, Named{Class: PgExtensionOID, OID: x.OID})
+	}
+}

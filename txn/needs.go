@@ -1,0 +1,108 @@
+package txn
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"polyreme/locks"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan"
+	"polyreme/txn/plans"
+)
+
+// What local relations need of the database
+//
+// Other sessions do not know a session's local relations, so their DDL cannot reach these. Three things make up for that:
+//
+//   - A transaction that uses a local relation locks the needed objects, so that a DROP waits for it (plans.Plan.TableLocks).
+//   - Between transactions the session pins these objects. A pin is a weak lock, and costs no message. DROP without CASCADE fails
+//     if it meets one.
+//   - Before each statement the session does to its local relations what the others' DDL would have done to them.
+
+// pinNeeds pins what some local relations need.
+func (c *Client) pinNeeds(ctx context.Context, l *catalog.Local) error {
+	g := c.askPins(ctx, locks.Request{Items: plans.Pins(l.Needs(), locks.ForKeyShare)})
+	return c.lockError(ctx, g)
+}
+
+// unpinUnneeded gives up the pins that the session's local relations do not need.
+func (c *Client) unpinUnneeded() {
+	pins, needs := c.locals.pins, c.locals.state.Relations().Needs()
+	if len(needs) == 0 {
+		pins.Release(0)
+	} else if len(pins.Items()) > len(needs) {
+		kept := plans.Pins(needs, locks.ForKeyShare)
+		pins.Drop(0, func(it locks.Item) bool { return !slices.Contains(kept, it) })
+	}
+}
+
+// checkPins refuses a DROP without CASCADE of an object that another session has pinned. The statement has the locks of these objects, so
+// no pin can come afterwards.
+func (c *Client) checkPins(ctx context.Context, r plan.Restriction) error {
+	if len(r.Objects) == 0 {
+		return nil
+	}
+	g := c.askPins(ctx, locks.Request{Items: plans.Pins(r.Objects, locks.ForUpdate), Wait: locks.Fail})
+	if len(c.locals.state.Relations().Needs()) == 0 {
+		c.locals.pins.Release(0)
+	} else {
+		c.locals.pins.Drop(0, func(it locks.Item) bool { return it.Mode == locks.ForUpdate })
+	}
+	if g.Outcome == locks.Busy {
+		return new(*r.Refusal)
+	}
+	return c.lockError(ctx, g)
+}
+
+// askPins asks as the holder of the session's pins. If that has lost them while its node was cut off, it takes them anew first.
+func (c *Client) askPins(ctx context.Context, r locks.Request) locks.Grant {
+	pins := c.locals.pins
+	if r.Patience = c.settings.CommitTimeout; len(r.Items) == 0 {
+		return locks.Grant{}
+	}
+	g := pins.Acquire(ctx, r)
+	if g.Outcome == locks.Lost {
+		r.Items = slices.Concat(pins.Items(), r.Items)
+		pins.Release(0)
+		g = pins.Acquire(ctx, r)
+	}
+	return g
+}
+
+// followNeeds makes the local relations fit the catalog that the next statement is planned for. What it changes is a part of the
+// transaction, and it begins one if it must.
+func (c *Client) followNeeds(ctx context.Context) error {
+	l := c.localState().Relations()
+	if len(l.Needs()) == 0 || c.tx != nil && c.tx.Failed() {
+		return nil
+	}
+	cat, err := c.Catalog(ctx)
+	if err != nil || l.Followed() == cat.Replicated() {
+		return err
+	}
+	var failure error // of planning. It is reported once, so that the client can still drop its tables.
+	change := func(st *plan.Statement, in *catalog.Catalog) error {
+		if st == nil {
+			return nil
+		} else if err := c.enterLocal(ctx); err != nil {
+			return err
+		}
+		return c.tx.changeLocal(ctx, st, in)
+	}
+	if gone := slices.DeleteFunc(slices.Clone(l.Needs()), func(n catalog.Named) bool { return !cat.Lacks(n) }); len(gone) > 0 {
+		var st *plan.Statement
+		earlier := l.Followed().With(l)
+		st, failure = plan.FollowDrops(earlier, gone)
+		if err := change(st, earlier); err != nil {
+			return err
+		}
+	}
+	cat = c.withLocal(cat)
+	st, err := plan.FollowDefinitions(cat)
+	if err := change(st, cat); err != nil {
+		return err
+	}
+	c.localState().Relations().Follow(cat.Replicated())
+	return cmp.Or(failure, err)
+}
