@@ -83,11 +83,13 @@ func TestLocalTablesKeepTheirRows(t *testing.T) {
 				if got := on("mine", sql) + on("model", sql); got != "" {
 					t.Fatalf("seed %d, %s: %s", seed, sql, got)
 				}
-				switch random.IntN(6) {
+				switch random.IntN(7) {
 				case 0:
 					sqltest.Expect(t, own, "SAVEPOINT s", "")
 				case 1:
 					sqltest.Expect(t, own, "ROLLBACK TO s", "")
+				case 3: // The next write goes on in a fork.
+					sqltest.Expect(t, own, "CLOSE ALL; DECLARE c CURSOR FOR SELECT FROM mine, model FOR UPDATE; SELECT 1", "1")
 				case 2:
 					id := fmt.Sprint(2 + random.Int32N(1<<30))
 					sqltest.Expect(t, other, "INSERT INTO shared VALUES ("+id+", 0)", "")

@@ -69,16 +69,19 @@ func TestUpdatedRowsAreReadAnew(t *testing.T) {
 func TestLongBlocksImportChanges(t *testing.T) {
 	const rounds = 150
 	for name, k := range map[string]struct{ sql, want string }{
-		"a function":        {"SELECT twice(n) FROM child WHERE id = @", "2"},
-		"a stable function": {"SELECT newest() - id FROM child WHERE id = @", "1000"},
-		"an inverted index": {"SELECT count(*) FROM heap WHERE tags && '{@}'", "2"},
-		"a new parent":      {"INSERT INTO child SELECT -@, max(id), 0 FROM parent RETURNING parent - @", "1000"},
-		"a cascade":         {"DELETE FROM parent WHERE id = @; SELECT count(*) FROM child WHERE parent = @", "0"},
-		"a new row":         {"UPDATE heap SET n = n + 1 WHERE n = -@ RETURNING n + @", "1"},
-		"a changed key":     {"UPDATE child SET n = n + 1 WHERE id = @ RETURNING code", "new@"},
-		"DDL":               {"CREATE TABLE t@ (); SELECT n FROM child WHERE id = @", "1"},
-		"a sequence":        {"SELECT last_value - @ FROM counter, twice(0)", "0"},
-		"a rollback":        {"SAVEPOINT s; SELECT FROM child WHERE twice(id) = 0 AND id = @; ROLLBACK TO s; SELECT twice(n) FROM child WHERE id = @", "2"},
+		"a function":                            {"SELECT twice(n) FROM child WHERE id = @", "2"},
+		"a stable function":                     {"SELECT newest() - id FROM child WHERE id = @", "1000"},
+		"an inverted index":                     {"SELECT count(*) FROM heap WHERE tags && '{@}'", "2"},
+		"a new parent":                          {"INSERT INTO child SELECT -@, max(id), 0 FROM parent RETURNING parent - @", "1000"},
+		"a cascade":                             {"DELETE FROM parent WHERE id = @; SELECT count(*) FROM child WHERE parent = @", "0"},
+		"a new row":                             {"UPDATE heap SET n = n + 1 WHERE n = -@ RETURNING n + @", "1"},
+		"a changed key":                         {"UPDATE child SET n = n + 1 WHERE id = @ RETURNING code", "new@"},
+		"DDL":                                   {"CREATE TABLE t@ (); SELECT n FROM child WHERE id = @", "1"},
+		"a sequence":                            {"SELECT last_value - @ FROM counter, twice(0)", "0"},
+		"a cursor that locks":                   {"DECLARE c CURSOR FOR SELECT n FROM child WHERE id >= @ FOR UPDATE; FETCH c; UPDATE child SET n = 5 WHERE CURRENT OF c; CLOSE c; SELECT n FROM child WHERE id = @", "5"},
+		"a function that reads what is written": {"WITH new AS (INSERT INTO parent VALUES (5000 + @) RETURNING id) SELECT newest() < id FROM new", "t"},
+		"a join":                                {"UPDATE child SET n = child.n + p.id FROM parent p WHERE p.id = @ AND child.id = p.id RETURNING n - @", "1"},
+		"a rollback":                            {"SAVEPOINT s; SELECT FROM child WHERE twice(id) = 0 AND id = @; ROLLBACK TO s; SELECT twice(n) FROM child WHERE id = @", "2"},
 	} {
 		c := sqltest.Start(t, 1)
 		block, other := c.Nodes[0].Connect(), c.Nodes[0].Connect()
@@ -161,6 +164,8 @@ func TestLongBlocksSeeOthers(t *testing.T) {
 			case 4:
 				undone := strings.ReplaceAll(statement(step, true, overlaidWrites), "@", "t")
 				sqltest.Expect(t, block, "SAVEPOINT s; "+undone+"; ROLLBACK TO s; RELEASE s; SELECT 1", "1")
+			case 5: // The next write leaves the workspace to the cursor.
+				sqltest.Expect(t, block, "CLOSE ALL; DECLARE c CURSOR FOR SELECT FROM t FOR UPDATE; SELECT 1", "1")
 			}
 			if got, want := sqltest.Run(conn, strings.ReplaceAll(sql, "@", "t")), sqltest.Run(reference, strings.ReplaceAll(sql, "@", "copy")); got != want {
 				t.Fatalf("seed %d, step %d: %s gives %s, want %s", seed, step, sql, got, want)

@@ -3,7 +3,6 @@ package sqlfsm
 import (
 	"bytes"
 	"errors"
-	"math"
 	"slices"
 
 	"polyreme/pgsql/catalog"
@@ -24,9 +23,9 @@ import (
 var ErrNotImported = errors.New("the changes of others cannot be imported")
 
 // Import gives some rows the values that they have in a newer state, and the workspace that state's index. rows must have, in order,
-// all that differ between the two states and that the transaction has not changed itself. renumbers tells that no query depends on the rowids
-// of its own rows. After an error the workspace has some of the changes, and is good only for Rebase and Close.
-func (w *Workspace) Import(from *Reader, rows []RowID, renumbers bool) error {
+// all that differ between the two states and that the transaction has not changed itself. No query of the workspace may be open.
+// After an error the workspace has some of the changes, and is good only for Rebase and Close.
+func (w *Workspace) Import(from *Reader, rows []RowID) error {
 	defer func(worked int64) { w.worked = worked }(w.worked) // It is no work of the transaction's entry.
 	dangled := w.Conn.DeferredForeignKeys()
 	var coming []RowID // These may take keys that other rows still have.
@@ -39,10 +38,8 @@ func (w *Workspace) Import(from *Reader, rows []RowID, renumbers bool) error {
 		}
 	}
 	for _, row := range slices.Backward(coming) { // The last row of a table tells how much room all need.
-		if w.Numbers(row.Relation, row.Row) && !renumbers {
-			return ErrNotImported
-		} else if w.Numbers(row.Relation, row.Row) {
-			if err := w.LeaveRoom(row.Relation, row.Row); err != nil {
+		if w.Numbers(row.Relation, row.Row) {
+			if err := w.leaveRoom(row.Relation, row.Row); err != nil {
 				return err
 			}
 		}
@@ -128,15 +125,12 @@ func withoutRowID[T any](columns []T, layout *sqlite.Layout) []T {
 	return slices.Concat(columns[:layout.RowID], columns[layout.RowID+1:])
 }
 
-// LeaveRoom renumbers the rows that the transaction has inserted into a table which numbers its rows, so that all come well after some
+// leaveRoom renumbers the rows that the transaction has inserted into a table which numbers its rows, so that all come well after some
 // rowid. The more they are, the more room it leaves.
-func (w *Workspace) LeaveRoom(relation uint32, after int64) error {
+func (w *Workspace) leaveRoom(relation uint32, after int64) error {
 	const roomMin = 1024
 	table, lowest := catalog.TablePhysical(relation), w.view.executor.lowest
-	first, known := lowest[table]
-	if !known || first == math.MinInt64 {
-		return nil
-	}
+	first := lowest[table]
 	last, err := w.Conn.QueryInt64("SELECT ifnull(max(rowid), 0) FROM " + table)
 	if err != nil {
 		return w.Err(err)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"polyreme/pgsql/types"
@@ -13,7 +14,7 @@ import (
 )
 
 // importAll has a workspace import what others have changed.
-func (m *machine) importAll(w *Workspace, renumbers bool) error {
+func (m *machine) importAll(w *Workspace) error {
 	m.t.Helper()
 	newest, err := m.Reader(m.t.Context())
 	if err != nil {
@@ -24,7 +25,7 @@ func (m *machine) importAll(w *Workspace, renumbers bool) error {
 	if !known {
 		m.t.Fatalf("the changes after entry %d are not known", w.Index)
 	}
-	return w.Import(newest, rows, renumbers)
+	return w.Import(newest, rows)
 }
 
 // rowsInOrder returns all rows of rowTables, without the numbers that the tables give them.
@@ -72,14 +73,14 @@ func TestImportsGiveTheNewestState(t *testing.T) {
 					others.Operations[i].Verb = raftlog.VerbFirst
 				}
 				m.must(others)
-				if err = errors.Join(err, m.importAll(w, true)); err == nil && undoes {
+				if err = errors.Join(err, m.importAll(w)); err == nil && undoes {
 					err = w.RollbackTo(0)
 				}
 				if err = errors.Join(err, w.Release(0)); err != nil {
 					t.Fatalf("seed %d, step %d: %v", seed, n, err)
 				}
 			}
-			if err := m.importAll(w, true); err != nil {
+			if err := m.importAll(w); err != nil {
 				t.Fatal(err)
 			}
 			got := rowsInOrder(t, w.Conn)
@@ -98,25 +99,20 @@ func TestImportsGiveTheNewestState(t *testing.T) {
 	}
 }
 
-func TestImportIsRefused(t *testing.T) {
-	for _, k := range []struct{ own, others string }{
-		{"INSERT INTO t2(c1) VALUES (1)", "INSERT INTO t2(c1) VALUES (2)"},             // It would have to renumber.
-		{"INSERT INTO t4 VALUES (1, 1, NULL, 0)", "UPDATE t1 SET c1 = 2 WHERE c1 = 1"}, // The parent has gone.
-	} {
-		m := newMachine(t)
-		m.script(append(rowTables[:len(rowTables):len(rowTables)], "INSERT INTO t1(c1) VALUES (1)")...)
-		w, err := m.Workspace(t.Context(), WorkspaceConfig{})
-		if err == nil {
-			_, err = w.Run(&raftlog.Operation{Kind: raftlog.OpExec, SQL: k.own})
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		m.must(&raftlog.Entry{Operations: []raftlog.Operation{{Kind: raftlog.OpExec, SQL: k.others, Verb: raftlog.VerbFirst}}})
-		if err := m.importAll(w, false); !errors.Is(err, ErrNotImported) {
-			t.Errorf("%s, others %s: %v", k.own, k.others, err)
-		}
-		w.Close()
+func TestImportIsRefusedWhereAParentHasGone(t *testing.T) {
+	m := newMachine(t)
+	m.script(append(slices.Clip(rowTables), "INSERT INTO t1(c1) VALUES (1)")...)
+	w, err := m.Workspace(t.Context(), WorkspaceConfig{})
+	if err == nil {
+		_, err = w.Run(&raftlog.Operation{Kind: raftlog.OpExec, SQL: "INSERT INTO t4 VALUES (1, 1, NULL, 0)"})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer w.Close()
+	m.must(&raftlog.Entry{Operations: []raftlog.Operation{{Kind: raftlog.OpExec, SQL: "UPDATE t1 SET c1 = 2 WHERE c1 = 1", Verb: raftlog.VerbFirst}}})
+	if err := m.importAll(w); !errors.Is(err, ErrNotImported) {
+		t.Errorf("the import ends with %v", err)
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"polyreme/sqlfsm"
-	"polyreme/txn/resultset"
 	"polyreme/txn/script"
 )
 
@@ -16,8 +15,8 @@ import (
 // and those for which it is not enough to read their rows anew (renew.go). The workspace then imports the rows that others have changed
 // (sqlfsm/import.go). That costs the same however much the transaction has done, and each row is imported once.
 //
-// The transaction moves instead (replay.go) where that is cheaper, where others have changed more than rows, or where an open query would see
-// the difference.
+// The transaction moves instead (replay.go) where that is cheaper, or where others have changed more than rows. Either way, open queries keep
+// the workspace as it was.
 
 // importsPerMove bounds what a workspace imports in all, in times the cost of a move. Until it moves, it keeps an old state of the file alive.
 const importsPerMove = 4
@@ -27,11 +26,7 @@ func (t *Transaction) advance(ctx context.Context) error {
 	if imported, err := t.importChanges(ctx); imported || err != nil {
 		return err
 	}
-	amid := t.stands() && len(t.space.open) > 0
-	if err := t.move(ctx); err != nil || !amid || !t.mayImport() || !t.isLong() {
-		return err
-	}
-	return t.leaveRoom(ctx)
+	return t.move(ctx)
 }
 
 // advanceAmid is advance for a statement that is under way.
@@ -64,11 +59,16 @@ func (t *Transaction) importChanges(ctx context.Context) (imported bool, err err
 	most := int(t.costOfMove() / renewCostPerRow)
 	rows, known := t.node.Store.ChangedRows(s.Index, importsPerMove*most)
 	rows = slices.DeleteFunc(rows, t.hasLastWord)
-	if !known || len(rows) > most || s.imported+len(rows) > importsPerMove*most || newest.Schema != s.Schema || !t.mayChange(rows) {
+	if !known || len(rows) > most || s.imported+len(rows) > importsPerMove*most || newest.Schema != s.Schema || slices.ContainsFunc(rows, t.barsWriters) {
 		return false, nil
 	}
-	s.imported += max(len(rows), 1)
-	err = t.beside(ctx, func() error { return s.Import(newest, rows, len(s.open) == 0) })
+	if len(s.open) > 0 {
+		if err := t.fork(ctx); err != nil || !t.stands() {
+			return false, err
+		}
+	}
+	t.space.imported += max(len(rows), 1)
+	err = t.beside(ctx, func() error { return t.space.Import(newest, rows) })
 	if errors.Is(err, sqlfsm.ErrNotImported) || dependsOnData(err) && t.stands() { // A move finds out what that means.
 		return false, nil
 	}
@@ -80,28 +80,8 @@ func (t *Transaction) hasLastWord(row sqlfsm.RowID) bool {
 	return t.changed.Has(row) || row.Relation == sqlfsm.SequenceRows && t.sequences.has(uint32(row.Row))
 }
 
-// mayChange tells whether the tables of some rows may change under the transaction. It may have altered one that it has locked against writers.
-func (t *Transaction) mayChange(rows []sqlfsm.RowID) bool {
-	for i, row := range rows {
-		sees := func(q *resultset.Query) bool { return q.Sees(row.Relation) }
-		if (i == 0 || row.Relation != rows[i-1].Relation) && (t.locks.BarsWriters(row.Relation) || slices.ContainsFunc(t.space.open, sees)) {
-			return false
-		}
-	}
-	return true
-}
-
-// leaveRoom follows a move in the middle of a statement. The next such import could not renumber the transaction's own rows.
-func (t *Transaction) leaveRoom(ctx context.Context) error {
-	return t.beside(ctx, func() (err error) {
-		for _, table := range t.existing(t.script.Written()) {
-			if err == nil && !t.locks.BarsWriters(table) {
-				err = t.space.LeaveRoom(table, 0)
-			}
-		}
-		return err
-	})
-}
+// barsWriters tells whether the transaction has locked the table of a row against writers. It may have altered that table then.
+func (t *Transaction) barsWriters(row sqlfsm.RowID) bool { return t.locks.BarsWriters(row.Relation) }
 
 // beside runs f, which writes rows in the workspace that are no step of the script.
 func (t *Transaction) beside(ctx context.Context, f func() error) (err error) {

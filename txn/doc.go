@@ -57,7 +57,7 @@
 // workspace and all others from the newest snapshot (overlaid.go), unless an import or a move is cheaper.
 //
 // A query keeps the workspace that it began in, and never sees what is written later. So before a write to a table that an open
-// query may still read, the transaction leaves the workspace to that query, and is replayed into a new one (workspace.go).
+// query may still read, the transaction leaves the workspace to that query, and goes on in a fork of it (workspace.go).
 //
 // # The life of a transaction
 //

@@ -7,7 +7,6 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/effect"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
@@ -144,18 +143,9 @@ func (t *Transaction) locksRanges() bool { return t.node.Store.Version().Has(raf
 // after a fault has taken the lock of the table.
 var ErrRedefined = errSchemaConflict()
 
-// advance gives the transaction's workspace the newest state. That may be the workspace of the query itself.
+// advance gives the transaction a workspace with the newest state. The query keeps its own.
 func (k *locking) advance() error {
-	t, p := k.tx, k.portal.Plan
-	readsNoMore := k.Last() && len(p.Accesses) == 1 && !p.Effects.Has(effect.Calls|effect.ReadsByCalls)
-	if readsNoMore && t.space == k.space && k.found.Newer == nil && t.mayImport() {
-		k.beginTrail()
-		if err := k.trail.Remember(p.Catalog); err != nil {
-			return t.workspaceFailed(k.ctx, err)
-		}
-		k.query.Drained = true
-	}
-	if err := t.advanceAmid(k.ctx); err != nil {
+	if err := k.tx.advanceAmid(k.ctx); err != nil {
 		return err
 	}
 	return k.checkTables()
@@ -217,7 +207,7 @@ func (k *locking) isShared(in overlay.View, row rowlocks.Row) bool {
 // follow finds the rows in the workspace that the transaction stands on, and gives up the locks of the places that they have left.
 func (k *locking) follow() error {
 	t := k.tx
-	if t.space == k.space && k.found.Newer == nil && !k.query.Drained {
+	if t.space == k.space && k.found.Newer == nil {
 		return nil
 	}
 	k.beginTrail()

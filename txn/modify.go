@@ -194,7 +194,7 @@ func (t *Transaction) Change(ctx context.Context, p *Portal, of *plan.RowChange,
 
 // writingPart begins the write of such a part.
 func (t *Transaction) writingPart(ctx context.Context, p *Portal) (*writing, error) {
-	if err := cmp.Or(t.makeRoom(), t.protectQueries(p.Plan), t.enter(ctx)); err != nil {
+	if err := cmp.Or(t.makeRoom(), t.protectQueries(ctx, p.Plan), t.enter(ctx)); err != nil {
 		return nil, err
 	}
 	if err := t.freshPlan(ctx, p); err != nil {

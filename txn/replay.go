@@ -42,7 +42,7 @@ func (t *Transaction) replayOrLose(ctx context.Context) error {
 		t.loseWorkspace()
 		return err
 	}
-	t.state, t.space.imported = t.space.Index, 0
+	t.state, t.space.imported, t.space.forkedAt = t.space.Index, 0, 0
 	return nil
 }
 

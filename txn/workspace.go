@@ -28,6 +28,7 @@ type space struct {
 	adopted   int                // seen.adopted when it was opened
 	locals    script.Locals      // that it has, once it is left
 	open      []*resultset.Query // that read it
+	forkedAt  int                // so many of the transaction's savepoints are older than the workspace, which cannot go back to them
 	// left tells that the transaction has gone on to another one, and it ends with its last query. lost
 	// tells that SQLite has undone all that was in it.
 	left, lost bool
@@ -57,18 +58,48 @@ func (s *space) close() {
 
 // openSpace opens a workspace in the state of a reader, or in the newest.
 func (t *Transaction) openSpace(ctx context.Context, at *sqlfsm.Reader) (*space, error) {
-	w, err := t.node.Store.Workspace(ctx, sqlfsm.WorkspaceConfig{
-		Moment: t.moment, Settings: t.entrySettings(t.settings, false), Space: t.ownSpace(), PagesBytes: t.pagesBytes(), At: at,
-	})
+	w, err := t.node.Store.Workspace(ctx, t.spaceConfig(at))
 	if err != nil {
 		return nil, err
 	}
+	return t.newSpace(w), nil
+}
+
+func (t *Transaction) spaceConfig(at *sqlfsm.Reader) sqlfsm.WorkspaceConfig {
+	return sqlfsm.WorkspaceConfig{Moment: t.moment, Settings: t.entrySettings(t.settings, false), Space: t.ownSpace(), PagesBytes: t.pagesBytes(), At: at}
+}
+
+func (t *Transaction) newSpace(w *sqlfsm.Workspace) *space {
 	if t.standing.Relation == 0 {
 		t.standing, _ = t.locks.Standing()
 	}
 	w.DrawFrom(t.drawValue)
 	w.Conn.SpillTo(t.Space())
-	return &space{Workspace: w, sequences: w.Env.Sequences}, nil
+	return &space{Workspace: w, sequences: w.Env.Sequences}
+}
+
+// fork leaves the workspace to its queries, and goes on in a copy. Where there can be none, the transaction has no workspace afterwards.
+func (t *Transaction) fork(ctx context.Context) error {
+	old := t.space
+	if err := t.keepSequences(); err != nil || !old.Forkable() {
+		t.closeSpace()
+		return err
+	} else if err := t.StoreKeys(ctx); err != nil {
+		return err
+	}
+	w, err := old.Fork(ctx, t.spaceConfig(nil))
+	if t.closeSpace(); err != nil {
+		return err
+	}
+	t.space = t.newSpace(w)
+	t.space.catalog, t.space.imported, t.space.adopted, t.space.forkedAt = old.catalog, old.imported, old.adopted, len(t.savepoints)
+	for n := 0; err == nil && n < len(t.savepoints); n++ {
+		err = w.Savepoint(n)
+	}
+	if err != nil {
+		t.loseWorkspace()
+	}
+	return err
 }
 
 // closeSpace gives up the workspace, if there is one. Queries that still read it go on.
@@ -260,14 +291,12 @@ func (t *Transaction) spaceOf(q *resultset.Query) *space {
 	return nil
 }
 
-// protectQueries leaves the workspace to its queries, if they would see a write. The transaction has none then.
-func (t *Transaction) protectQueries(p *plans.Plan) error {
+// protectQueries leaves the workspace to its queries, if they would see a write.
+func (t *Transaction) protectQueries(ctx context.Context, p *plans.Plan) error {
 	if !t.stands() || !t.space.disturbs(p) {
 		return nil
 	}
-	err := t.keepSequences()
-	t.closeSpace()
-	return err
+	return t.fork(ctx)
 }
 
 // workspaceFailed gives the reason of a failure in the workspace, which is

@@ -137,7 +137,7 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 		return result, err
 	}
 	defer t.rest()
-	if err := cmp.Or(t.prepareLocks(ctx, p.Plan), t.protectQueries(p.Plan)); err != nil {
+	if err := cmp.Or(t.prepareLocks(ctx, p.Plan), t.protectQueries(ctx, p.Plan)); err != nil {
 		return result, err
 	}
 	defer p.dropView()

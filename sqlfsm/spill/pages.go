@@ -26,9 +26,6 @@ func (p *Pages) Count() uint32 {
 	return uint32(len(p.kept))
 }
 
-// MemoryBytes is how much of it may be in memory.
-func (p *Pages) MemoryBytes() int64 { return int64(p.memoryMax) * int64(p.pageBytes) }
-
 // Close gives all space back. The file may be nil, and must have no drafts.
 func (p *Pages) Close() {
 	if p != nil && p.file != nil {
@@ -69,6 +66,22 @@ type Draft struct {
 
 // Draft begins one.
 func (p *Pages) Draft() *Draft { return &Draft{of: p, written: map[uint32]uint32{}} }
+
+// MemoryBytes is how much of the draft's file may be in memory.
+func (d *Draft) MemoryBytes() int64 { return int64(d.of.memoryMax) * int64(d.of.pageBytes) }
+
+// Clone begins another draft with the content of one that is not sealed. The result has to be discarded also after an error.
+func (d *Draft) Clone() (*Draft, error) {
+	clone, data := d.of.Draft(), make([]byte, d.of.pageBytes)
+	for page := range d.written { // in any order: each for itself
+		if err := d.Read(page, 0, data); err != nil {
+			return clone, err
+		} else if err := clone.Write(page, data); err != nil {
+			return clone, err
+		}
+	}
+	return clone, nil
+}
 
 func (d *Draft) slotOf(page uint32) uint32 {
 	for at := d; at != nil; at = at.under {

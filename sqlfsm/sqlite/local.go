@@ -48,18 +48,36 @@ func (c *Conn) HasLocal() bool { return c.local.draft != nil }
 // AttachLocal gives the workspace a draft of some pages as its local database, until its transaction ends. After an error the workspace can
 // only be ended.
 func (o *Overlay) AttachLocal(pages *spill.Pages) error {
-	c, l := o.conn, &o.conn.local
-	if err := c.openLocal(); err != nil {
+	return o.attachLocal(pages.Draft(), pages.Count())
+}
+
+// inheritLocal attaches a copy of another connection's local database.
+func (o *Overlay) inheritLocal(from *Conn) error {
+	draft, err := from.local.draft.Clone()
+	if err == nil {
+		err = from.writeLocal(draft)
+	}
+	if err != nil {
+		draft.Discard()
 		return err
 	}
-	l.draft, l.count = pages.Draft(), pages.Count()
+	return o.attachLocal(draft, from.localPager().FdbSize)
+}
+
+func (o *Overlay) attachLocal(draft *spill.Draft, count uint32) error {
+	c, l := o.conn, &o.conn.local
+	if err := c.openLocal(); err != nil {
+		draft.Discard()
+		return err
+	}
+	l.draft, l.count = draft, count
 	if l.methods == 0 {
 		l.methods, l.generation = c.localMethods(), math.MinInt32
 	}
 	pager, own := c.localPager(), c.database(localPlace)
 	at[lib.Tsqlite3_file](pager.Ffd).FpMethods = l.methods // SQLite would create a file when it first needs one
 	pager.FdbSize, pager.FdbFileSize = l.count, l.count
-	setCacheSize(c.tls, own.FpBt, -int32(min(pages.MemoryBytes()>>10, math.MaxInt32)))
+	setCacheSize(c.tls, own.FpBt, -int32(min(draft.MemoryBytes()>>10, math.MaxInt32)))
 	schema := at[lib.TSchema](own.FpSchema)
 	schema.Fcache_size, schema.FiGeneration = c.schema.parsed().Fcache_size, l.generation
 	at[lib.Tsqlite3](c.db).FmDbFlags &^= lib.DBFLAG_SchemaKnownOk
@@ -184,13 +202,20 @@ func (c *Conn) treeOf(table *lib.TTable) uintptr {
 
 // SealLocal returns the content that the local database has now.
 func (c *Conn) SealLocal() (*spill.Draft, error) {
-	pager := c.localPager()
-	for p := at[lib.TPCache](pager.FpPCache).FpDirty; p != 0; p = at[lib.TPgHdr](p).FpDirtyNext {
-		if err := c.local.draft.Write(at[lib.TPgHdr](p).Fpgno-1, view(at[lib.TPgHdr](p).FpData, PageSize)); err != nil {
-			return nil, err
+	if err := c.writeLocal(c.local.draft); err != nil {
+		return nil, err
+	}
+	return c.local.draft.Seal(c.localPager().FdbSize), nil
+}
+
+// writeLocal gives a draft the changed pages that the cache of the local database has.
+func (c *Conn) writeLocal(to *spill.Draft) error {
+	for p := range dirtyPages(c.localPager()) {
+		if err := to.Write(p.Fpgno-1, view(p.FpData, PageSize)); err != nil {
+			return err
 		}
 	}
-	return c.local.draft.Seal(pager.FdbSize), nil
+	return nil
 }
 
 // detachLocal closes the local database, if there is one. Unlike DETACH it leaves alone the statements that do not use it.

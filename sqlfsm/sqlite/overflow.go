@@ -28,6 +28,10 @@ type overflow struct {
 	slots   []uint32 // the place of each page in the file, counted from 1
 	stored  uint32
 	failure error // of that file, or of the journal
+
+	inherited map[uint32][]byte // the pages that were changed before the workspace became a fork (fork.go)
+	usual     uintptr           // the pager's own getter, while get has its place; else 0
+	diverted  uintptr           // get, once it has been needed
 }
 
 // OverflowTo has the changed pages beyond about so many bytes go to a space. With nil they all stay in memory.
@@ -71,13 +75,39 @@ func (o *Overlay) grow() {
 		journal := at[lib.TMemJournal](pager.Fsjfd)
 		journal.FnSpill, journal.FpVfs = 1, c.temporary.vfs
 	}
-	usual := callable[getter](pager.FxGet)
-	pager.FxGet = kept(c, getter(func(tls *libc.TLS, pager uintptr, page uint32, into uintptr, flags int32) int32 {
-		if int(page) >= len(o.slots) || o.slots[page] == 0 || flags&lib.PAGER_GET_NOCONTENT != 0 {
-			return usual(tls, pager, page, into, flags)
-		}
-		return o.fetch(tls, pager, page, into)
-	}))
+	o.divert()
+}
+
+// divert has the pager get its pages by get.
+func (o *Overlay) divert() {
+	if o.diverted == 0 {
+		o.diverted = kept(o.conn, getter(o.get))
+	}
+	if pager := mainPager(o.conn); o.usual == 0 {
+		o.usual, pager.FxGet = pager.FxGet, o.diverted
+	}
+}
+
+// endDiversion follows the end of the transaction.
+func (o *Overlay) endDiversion() {
+	if o.usual != 0 && !o.grown {
+		o.forgetInherited()
+		mainPager(o.conn).FxGet, o.usual, o.inherited = o.usual, 0, nil
+	}
+}
+
+func (o *Overlay) get(tls *libc.TLS, pager uintptr, page uint32, into uintptr, flags int32) int32 {
+	if flags&lib.PAGER_GET_NOCONTENT != 0 || o.slotOf(page) == 0 && o.inherited[page] == nil {
+		return callable[getter](o.usual)(tls, pager, page, into, flags)
+	}
+	return o.fetch(tls, pager, page, into)
+}
+
+func (o *Overlay) slotOf(page uint32) uint32 {
+	if int(page) >= len(o.slots) {
+		return 0
+	}
+	return o.slots[page]
 }
 
 // getter is xGet of a pager.
@@ -103,7 +133,7 @@ func (o *Overlay) store(p *lib.TPgHdr) (err error) {
 	return nil
 }
 
-// fetch is getPageNormal of pager.c for a page that the file has.
+// fetch is getPageNormal of pager.c for a page that is in the temporary file, or inherited.
 func (o *Overlay) fetch(tls *libc.TLS, pager uintptr, page uint32, into uintptr) int32 {
 	const create = 3
 	cache, result := at[lib.TPager](pager).FpPCache, at[uintptr](into)
@@ -117,7 +147,10 @@ func (o *Overlay) fetch(tls *libc.TLS, pager uintptr, page uint32, into uintptr)
 	if p.FpPager != 0 { // it was in the cache
 		return lib.SQLITE_OK
 	}
-	p.FpPager = pager
+	if p.FpPager = pager; o.slotOf(page) == 0 {
+		copy(view(p.FpData, PageSize), o.inherited[page])
+		return lib.SQLITE_OK
+	}
 	n, err := o.file.ReadAt(view(p.FpData, PageSize), int64(o.slots[page]-1)*PageSize)
 	if err == nil && n == PageSize {
 		return lib.SQLITE_OK

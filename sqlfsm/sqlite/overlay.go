@@ -148,11 +148,7 @@ func mainWAL(c *Conn) *lib.TWal {
 func walAddress(c *Conn) uintptr { return mainPager(c).FpWal }
 
 // mainPager returns the pager of the main database.
-func mainPager(c *Conn) *lib.TPager {
-	db := at[lib.TDb](at[lib.Tsqlite3](c.db).FaDb)
-	shared := at[lib.TBtShared](at[lib.TBtree](db.FpBt).FpBt)
-	return at[lib.TPager](shared.FpPager)
-}
+func mainPager(c *Conn) *lib.TPager { return at[lib.TPager](sharedTree(c).FpPager) }
 
 // guard replaces the methods of the connection's two files.
 func (o *Overlay) guard(wal *lib.TWal) {
@@ -210,6 +206,7 @@ func (o *Overlay) End() error {
 	c := o.conn
 	c.dropKeys()
 	defer c.detachLocal()
+	defer o.endDiversion()
 	if c.local.draft.Discard(); c.HasLocal() && c.config.Schema != nil && len(c.schema.altered) == 0 {
 		at[lib.Tsqlite3](c.db).FmDbFlags &^= lib.DBFLAG_SchemaChange // The main schema is as it was parsed.
 	}
@@ -327,11 +324,11 @@ func (o *Overlay) free() {
 	}
 }
 
-// ChangedBytes returns about the size of the changed pages: those that are in the temporary file, and those that the
+// ChangedBytes returns about the size of the changed pages: those that are inherited or in the temporary file, and those that the
 // page caches of the main and the temporary database cannot give away.
 func (o *Overlay) ChangedBytes() int64 {
 	db := at[lib.Tsqlite3](o.conn.db)
-	pages := int64(o.stored)
+	pages := int64(o.stored) + int64(len(o.inherited))
 	for i := range min(int(db.FnDb), 2) {
 		tree := at[lib.TDb](db.FaDb + uintptr(i)*unsafe.Sizeof(lib.TDb{})).FpBt
 		if tree == 0 {

@@ -61,7 +61,6 @@ type Query struct {
 	Env      *builtin.Env                  // of its functions
 	Schema   raftlog.SchemaVersion         // that it is planned for
 	Bounded  bool                          // it has read all that it will when it gives its first row, or calls a function for it
-	Drained  bool                          // it has read all that it will, and nothing is compared with these rows any more
 	Borrowed bool                          // it reads the workspace of another query, which outlives it
 	Resumed  func()                        // called before it computes rows for a statement of the client; or nil
 	Around   func(step func() error) error // runs each step, if the transaction has to know what that does; or nil
@@ -130,16 +129,6 @@ func (q *Query) Execution() *Execution {
 // MayRead tells whether it may still read a table.
 func (q *Query) MayRead(table uint32) bool {
 	return !q.done && !q.Bounded && (q.Execution() == nil || q.Execution().mayRead(table))
-}
-
-// Sees tells whether it would matter to the query if its workspace got the changes that others have made to a table. One that locks rows
-// compares them with those that it has found, and one with a view reads only the transaction's own rows there.
-func (q *Query) Sees(table uint32) bool {
-	e := q.Execution()
-	if q.done || q.Drained || e != nil && e.View.Newer != nil {
-		return false
-	}
-	return q.MayRead(table) || e != nil && e.host.Locker != nil
 }
 
 // Again has the executor run the query anew, with other parameters.

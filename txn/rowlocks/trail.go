@@ -31,7 +31,6 @@ type followed struct {
 	gone  bool
 	// overwritten tells that the view where the trail began has got a newer version of it (Renew).
 	overwritten bool
-	was         []types.Value // its values there, once Remember has read them
 }
 
 // NewTrail begins with rows of a view. What has become of them up to the entry since does not count.
@@ -58,19 +57,8 @@ func (t *Trail) LackedBy(cat *catalog.Catalog, w *sqlfsm.Workspace) (bool, error
 	return false, nil
 }
 
-// Remember reads the rows in the view where the trail began, which is about to get a newer state.
-func (t *Trail) Remember(cat *catalog.Catalog) (err error) {
-	for i := 0; err == nil && i < len(t.rows); i++ {
-		t.rows[i].was, err = t.asFound(&t.rows[i], cat)
-	}
-	return err
-}
-
 // asFound returns the values that a row has in the view where the trail began.
 func (t *Trail) asFound(c *followed, cat *catalog.Catalog) ([]types.Value, error) {
-	if c.was != nil {
-		return c.was, nil
-	}
 	source, rowid := t.began.Source(c.Key.Relation, c.Key.Row)
 	was, err := rowOf(source, t.texts.of(cat, c.Key.Relation), rowid)
 	return was, t.began.Workspace.Err(err)
