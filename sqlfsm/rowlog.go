@@ -3,6 +3,7 @@ package sqlfsm
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -42,6 +43,7 @@ type rowLog struct {
 	refusal   error         // if not nil, ends the operation then
 	foreign   bool          // something else has changed, too: a system table, or a table as a whole
 	old       []types.Value // of the row that changes now
+	omitsLong bool          // long values that an UPDATE leaves as they are stay in the table, where the operations find them
 }
 
 // rowBytes is what each row adds to an entry besides its values.
@@ -76,8 +78,9 @@ type ChangedRow struct {
 	Own           bool      // it was found, but the transaction had inserted it, and its table numbers its rows
 	Differs       ColumnSet // columns that have another value than before; all of a new row
 
-	digest     int64 // of what was found
-	start, end int   // of what stays, in rowLog.values
+	digest     int64     // of what was found
+	start, end int       // of what stays, in rowLog.values
+	omitted    ColumnSet // columns that are NULL there (rowLog.omitsLong)
 }
 
 // ColumnSet has a bit for each column of a Layout. The last one stands for all from there on.
@@ -149,6 +152,9 @@ func (l *rowLog) table(c *sqlite.Change) *TableChanges {
 	return t
 }
 
+// longValueBytes is beyond how many bytes a value is long.
+const longValueBytes = 1024
+
 // change notes an UPDATE or DELETE.
 func (l *rowLog) change(t *TableChanges, c *sqlite.Change, own bool) {
 	l.old = l.old[:0]
@@ -167,10 +173,13 @@ func (l *rowLog) change(t *TableChanges, c *sqlite.Change, own bool) {
 		return
 	}
 	old := l.old
+	row.omitted = 0
 	l.values = appendRow(l.values, &t.Layout, func(i int) types.Value {
 		v := c.New(t.Places[i])
 		if !v.Identical(old[0]) {
 			t.sets[i], row.Differs = true, row.Differs|ColumnAt(i)
+		} else if l.omitsLong && len(v.Bytes) > longValueBytes && !t.Unique[i] && !t.Refers[i] {
+			v, row.omitted = types.Value{}, row.omitted|ColumnAt(i)
 		}
 		old = old[1:]
 		return v
@@ -222,8 +231,8 @@ func (t *TableChanges) add(row ChangedRow) int {
 // operationsOf returns the changes of a log as operations of a client statement.
 func (x *executor) operationsOf(l *rowLog, statement int) (operations []raftlog.Operation, err error) {
 	for _, t := range l.tables {
-		w := rowWriter{TableChanges: t, changes: &x.changes, statement: statement}
-		if err := w.write(x.conn); err != nil {
+		w := rowWriter{TableChanges: t, conn: x.conn, changes: &x.changes, statement: statement}
+		if err := w.write(); err != nil {
 			return nil, err
 		}
 		operations = append(operations, w.operations...)
@@ -240,6 +249,7 @@ const rowNumber = "rid"
 // rowWriter makes operations of the rows of a table.
 type rowWriter struct {
 	*TableChanges
+	conn       *sqlite.Conn // has the rows as they stay
 	changes    *raftlog.RowChanges
 	statement  int
 	top        int64 // the table's last row when operations on those run
@@ -247,7 +257,7 @@ type rowWriter struct {
 }
 
 // write makes the operations.
-func (w *rowWriter) write(conn *sqlite.Conn) error {
+func (w *rowWriter) write() error {
 	moves := len(w.Rows) > 1 && slices.ContainsFunc(w.numbers(), func(i int) bool { return w.sets[i] && w.Unique[i] })
 	var changed, gone, moved, added, ownChanged, ownGone []ChangedRow
 	for _, row := range w.Rows {
@@ -274,7 +284,7 @@ func (w *rowWriter) write(conn *sqlite.Conn) error {
 	w.delete(gone, false)
 	w.delete(moved, false)
 	if len(ownChanged)+len(ownGone) > 0 {
-		last, err := w.last(conn, added)
+		last, err := w.last(added)
 		if err != nil {
 			return err
 		}
@@ -294,12 +304,12 @@ func (w *rowWriter) write(conn *sqlite.Conn) error {
 
 // last returns the last row that was there before the statement, and still is. Those that it has
 // added come after it.
-func (w *rowWriter) last(conn *sqlite.Conn, added []ChangedRow) (int64, error) {
+func (w *rowWriter) last(added []ChangedRow) (int64, error) {
 	first := int64(math.MaxInt64)
 	for i := range added {
 		first = min(first, added[i].After)
 	}
-	return conn.QueryInt64("SELECT ifnull(max(rowid), 0) FROM " + w.name + " WHERE rowid < " + strconv.FormatInt(first, 10))
+	return w.conn.QueryInt64("SELECT ifnull(max(rowid), 0) FROM " + w.name + " WHERE rowid < " + strconv.FormatInt(first, 10))
 }
 
 // numbers are those of all columns.
@@ -350,19 +360,19 @@ func (w *rowWriter) update(rows []ChangedRow, own bool) error {
 	if len(set) == 0 { // it has written what was there
 		set = []int{w.harmless()}
 	}
-	assigned := make([]string, len(set))
+	assigned, wanted := make([]string, len(set)), ColumnSet(0)
 	for i, n := range set {
-		assigned[i] = w.Columns[n]
+		assigned[i], wanted = w.Columns[n], wanted|ColumnAt(n)
 	}
 	params := make([]types.Value, 0, (2+len(set))*len(rows))
 	row := make([]types.Value, len(w.Columns))
 	for i := range rows {
-		if err := w.Read(&rows[i], row); err != nil {
+		if err := w.read(&rows[i], wanted, row); err != nil {
 			return err
 		}
 		params = w.found(params, &rows[i], own)
 		for _, n := range set {
-			params = append(params, row[n])
+			params = append(params, row[n].Clone()) // The operation must not keep the other columns in memory.
 		}
 	}
 	w.add(raftlog.RowChange{Action: raftlog.Update, FromLast: own, New: assigned}, len(rows), params)
@@ -388,7 +398,7 @@ func (w *rowWriter) insert(rows []ChangedRow) error {
 	params := make([]types.Value, len(w.Columns)*len(rows))
 	for i := range rows {
 		row := params[i*len(w.Columns) : (i+1)*len(w.Columns)]
-		if err := w.Read(&rows[i], row); err != nil {
+		if err := w.read(&rows[i], ^ColumnSet(0), row); err != nil {
 			return err
 		}
 		if !rows[i].Found && numbersRows(w.Layout) {
@@ -399,7 +409,19 @@ func (w *rowWriter) insert(rows []ChangedRow) error {
 	return nil
 }
 
-// Read decodes what stays of a row: a value for each column.
+// read is Read, which is sure to have the values of some columns.
+func (w *rowWriter) read(row *ChangedRow, wanted ColumnSet, dst []types.Value) error {
+	if row.omitted&wanted == 0 {
+		return w.Read(row, dst)
+	}
+	image, err := RowImage(w.conn, w.name, row.After)
+	if err == nil && !decodesTo(image, dst) {
+		return fmt.Errorf("row %d of %s is not as it was written", row.After, w.name)
+	}
+	return err
+}
+
+// Read decodes what stays of a row: a value for each column. A long value that is in no key, and has not changed, may be NULL.
 func (t *TableChanges) Read(row *ChangedRow, dst []types.Value) error {
 	rest := t.log.values[row.start:row.end]
 	for i := range dst {

@@ -1,6 +1,7 @@
 package sqlfsm
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -8,7 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
 )
 
 // rowTables are tables of each kind: with keys of their own, with numbered rows, with keys of
@@ -243,4 +246,44 @@ func recorded(w *Workspace, statement int) (operations []raftlog.Operation, ok b
 	}
 	operations, err = w.RowOperations(changes, statement)
 	return operations, true, err
+}
+
+// The log of a workspace does not copy long values that stay, and its operations still have those that they need.
+func TestLongValuesStayInTheirTable(t *testing.T) {
+	for _, sql := range []string{
+		"UPDATE t1 SET c2 = c2 + 1",
+		"UPDATE t1 SET c4 = iif(c1 = 2, 'short', c4)", // One operation assigns the column in all rows.
+		"UPDATE t1 SET c3 = c3 || 'x'",                // The rows are deleted, and inserted again.
+		"UPDATE t1 SET c1 = c1 + 10",
+	} {
+		m := newMachine(t)
+		m.script("CREATE TABLE t1(c1 INTEGER PRIMARY KEY, c2 INT, c3 TEXT UNIQUE, c4 TEXT) STRICT",
+			"INSERT INTO t1 SELECT column1, 0, column1, printf('%.*c', 50000, char(96 + column1)) FROM (VALUES (1), (2), (3))")
+		w, err := m.Workspace(t.Context(), WorkspaceConfig{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.Record(math.MaxInt, nil)
+		if _, err := w.Run(&raftlog.Operation{Kind: raftlog.OpExec, SQL: sql}); err != nil {
+			t.Fatal(err)
+		}
+		if kept := len(w.view.executor.log.values); kept > 1000 {
+			t.Errorf("%s: the log has %d bytes", sql, kept)
+		}
+		operations, _, err := recorded(w, 0)
+		want, failure := queryRows(w.Conn, "SELECT * FROM t1")
+		if err = errors.Join(err, failure, w.Close()); err != nil {
+			t.Fatal(err)
+		}
+		m.must(&raftlog.Entry{Operations: operations})
+		if err := m.Read(t.Context(), func(conn *sqlite.Conn) error {
+			got, err := queryRows(conn, "SELECT * FROM t1")
+			if !slices.EqualFunc(got, want, func(a, b []types.Value) bool { return slices.EqualFunc(a, b, types.Value.Identical) }) {
+				t.Errorf("%s: the file has other rows than the workspace had", sql)
+			}
+			return err
+		}); err != nil {
+			t.Fatal(err)
+		}
+	}
 }
