@@ -69,6 +69,7 @@ type RowChange struct {
 	Merges bool // it is a clause of MERGE
 	// ShowsRowID tells that RETURNING reads the ctid of a new row.
 	ShowsRowID bool
+	Unread     []bool // tree.Write.Unread
 
 	Find       *Formula // of ON CONFLICT: the row that is in the way of a new one; of a Member: its other columns
 	Generated  *Formula

@@ -54,7 +54,10 @@ func (p rowPlanner) write(stage *Stage, q *tree.Query) {
 			}
 			continue
 		}
-		c.finish(a)
+		if c.finish(a); !w.Merges {
+			c.Unread = c.unread(a, q.Targets)
+			w.Unread = c.Unread
+		}
 		a.Strength, a.TakesKey = c.lockOf(a)
 		clauses = append(clauses, ast.LockingClause{Strength: a.Strength})
 	}
@@ -67,6 +70,36 @@ func (p rowPlanner) write(stage *Stage, q *tree.Query) {
 	source := &tree.Query{From: q.From, Where: q.Where}
 	w.ReadsFirst = (w.Merges || w.Actions[0].Event != catalog.OnInsert || p.analyzer.WritesInWith == 0 && tree.ReadsTable(&tree.SubLink{Query: source}, w.Target.Tables())) &&
 		!tree.QueryContains(source, tree.IsEffect) && !slices.ContainsFunc(w.Actions, func(a *tree.Action) bool { return tree.Contains(a.When, tree.IsEffect) })
+}
+
+// unread returns the columns that an UPDATE or DELETE need not read, so that a long value costs little where it stays. It returns nil where
+// something looks at the whole row, or where a function may change the row before it is written: only a comparison of all values shows that.
+func (c *changing) unread(a *tree.Action, returning []tree.Target) []bool {
+	if !c.Relation.Stored() || c.Members != nil || !c.Relation.Versioned || len(c.Triggers)+len(c.Checks)+len(c.Exclusions) > 0 ||
+		cmp.Or(c.Generated, c.Violated, c.FillHidden) != nil || c.names.Found.Effects.Has(effect.Calls) || c.analyzer.WritesInWith > 0 {
+		return nil
+	}
+	unread := make([]bool, len(c.Columns))
+	for i, column := range c.Columns {
+		unread[i] = !a.Gives(column) && column.Physical != c.Relation.RowID
+	}
+	for _, k := range c.Keys {
+		for _, i := range k.Places {
+			unread[i] = false
+		}
+	}
+	for _, t := range returning {
+		v, ok := t.X.(*tree.Var)
+		if !ok || v.Entry != c.target {
+			return nil
+		}
+		i := c.at(v.Entry.Columns[v.Col].Num)
+		if i < 0 || c.Columns[i].IsVirtual() {
+			return nil
+		}
+		unread[i] = false
+	}
+	return unread
 }
 
 // showsVersion tells whether the statement or a trigger may read xmin of the rows that a write finds.

@@ -96,7 +96,9 @@ func (r *Row) operation(of *plan.RowChange, assigned []int, statement int) raftl
 	}
 	all := make([]string, len(of.Columns))
 	for i, c := range of.Columns {
-		all[i] = c.Physical
+		if all[i] = c.Physical; of.Unread != nil && of.Unread[i] {
+			all[i] = "NULL"
+		}
 	}
 	op.SQL += " WHERE rowid = ? AND " + sqlfsm.SameRow(all)
 	return op

@@ -203,7 +203,7 @@ func (c *scanCosting) indexPath(s *search, o ordering) *path {
 		early := c.early(filter, need)
 		read := early.Union(need.Intersect(c.outputs))
 		covered, kind := read.Within(s.covers), "Index Scan"
-		if covered && s.def != nil || s.primary && read.Within(readsOf(s.keys[0].xs)) {
+		if !c.changed && (covered && s.def != nil || s.primary && read.Within(readsOf(s.keys[0].xs))) {
 			kind = "Index Only Scan"
 		}
 		step := c.newStep(kind, t)

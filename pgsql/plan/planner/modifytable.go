@@ -126,10 +126,13 @@ func (r *modifyTable) bindClause(p *planner) {
 // bindOld binds the row that the statement has found, and its lock.
 func (r *modifyTable) bindOld(p *planner, columns []*catalog.Column) {
 	w := r.write
-	for _, c := range columns {
+	for i, c := range columns {
 		old := expr.Null.As(c.Type)
 		if !c.IsVirtual() {
-			old = p.bind(tree.VarOf(w.Target, c.Num))
+			old = p.bind(tree.VarOf(w.Target, c.Num)) // It counts as used in any case, for the write reads the whole row.
+		}
+		if w.Unread != nil && w.Unread[i] {
+			old = expr.Null.As(c.Type)
 		}
 		r.old = append(r.old, r.computing(old))
 	}
@@ -151,6 +154,9 @@ func (r *modifyTable) bindOld(p *planner, columns []*catalog.Column) {
 		arms = append(arms, chosen, strength)
 	}
 	mark := p.bindMark(w.Mark, expr.Node(expr.Case, types.Int8OID, append(arms, expr.Null)...))
+	if mark.entry != nil {
+		mark.entry.changed = true
+	}
 	r.table, r.rowid = r.computing(mark.table), r.computing(p.bind(w.Mark.RowID))
 	r.version = r.computing(p.bindOrNil(w.Mark.Version))
 	r.locks = &lockRows{input: r.input, marks: []rowMark{mark}, noSource: p.bindOrNil(w.NoSource)}

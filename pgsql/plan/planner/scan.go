@@ -21,6 +21,7 @@ type tableEntry struct {
 	rowid, tableOID expr.Slot         // Discard where the query does not ask for them
 	sampled         *catalog.Relation // whose statistics stand for the entry
 	label           *label            // nil unless the plan is explained
+	changed         bool              // its rows are updated or deleted, so they are read in the end, whatever an index has of them
 }
 
 func (e *tableEntry) has(slot expr.Slot) bool {

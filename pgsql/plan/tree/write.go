@@ -40,6 +40,8 @@ type Write struct {
 	ReadsFirst bool
 	// SetsFirst tells that an UPDATE of one row computes its new values before it locks the row, and again if others have changed that.
 	SetsFirst bool
+	// Unread tells of each live column whether nobody needs its value. The old and the new row have NULL there. It may be nil.
+	Unread []bool
 	// Mark locks the rows that are found, with the strength that their action gives. It is nil where there are none.
 	Mark *RowMark
 }
