@@ -6,8 +6,6 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/types"
-	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -48,7 +46,7 @@ func (w *Workspace) Import(from *Reader, rows []RowID) error {
 		image, err := RowImage(from.Conn, catalog.TablePhysical(row.Relation), row.Row)
 		if err != nil {
 			return from.Err(err)
-		} else if err := w.writeImage(row, nil, image); err != nil {
+		} else if err := w.writeImage(row, nil, image, isUnique); err != nil {
 			return err
 		}
 	}
@@ -78,52 +76,14 @@ func (w *Workspace) importRow(from *Reader, row RowID) (comes bool, err error) {
 		return older == nil && newer != nil, w.Err(err)
 	}
 	if newer != nil {
-		if err := w.writeImage(row, older, newer); !errors.Is(err, errOtherKeys) {
+		if err := w.writeImage(row, older, newer, isUnique); !errors.Is(err, errOtherKeys) {
 			return false, err
 		}
 	}
-	return newer != nil, w.writeImage(row, older, nil)
+	return newer != nil, w.writeImage(row, older, nil, isUnique)
 }
 
-var errOtherKeys = errors.New("the row has other unique keys")
-
-// writeImage changes a row from one image to another, of which either may be nil. An update fails with errOtherKeys if it would change a
-// unique key. The row does not count as one of the transaction's.
-func (w *Workspace) writeImage(row RowID, older, newer []byte) error {
-	layout, err := w.Conn.Layout(catalog.TablePhysical(row.Relation))
-	if err != nil {
-		return w.Err(err)
-	}
-	was, is := make([]types.Value, len(layout.Columns)), make([]types.Value, len(layout.Columns))
-	if layout.RowID < 0 || older != nil && !decodesTo(older, was) || newer != nil && !decodesTo(newer, is) {
-		return ErrNotImported
-	}
-	change, params := raftlog.RowChange{Relation: row.Relation, Action: raftlog.Insert, Moves: true, New: layout.Columns}, is
-	if is[layout.RowID] = types.IntValue(row.Row); older != nil {
-		change = raftlog.RowChange{Relation: row.Relation, Action: raftlog.Delete, Old: withoutRowID(layout.Columns, &layout)}
-		params = []types.Value{types.IntValue(row.Row), RowDigest(withoutRowID(was, &layout))}
-	}
-	for i := 0; older != nil && newer != nil && i < len(is); i++ {
-		if was[i].Identical(is[i]) {
-			continue
-		} else if layout.Unique[i] {
-			return errOtherKeys
-		}
-		change.Action, change.New, params = raftlog.Update, append(change.New, layout.Columns[i]), append(params, is[i])
-	}
-	op := w.view.executor.changes.Operation(change)
-	op.Params = params
-	_, err = w.Run(&op)
-	return err
-}
-
-// withoutRowID returns what a row, or a list of its columns, has besides its rowid.
-func withoutRowID[T any](columns []T, layout *sqlite.Layout) []T {
-	if layout.RowID < 0 {
-		return columns
-	}
-	return slices.Concat(columns[:layout.RowID], columns[layout.RowID+1:])
-}
+func isUnique(l *sqlite.Layout, column int) bool { return l.Unique[column] }
 
 // leaveRoom renumbers the rows that the transaction has inserted into a table which numbers its rows, so that all come well after some
 // rowid. The more they are, the more room it leaves.
@@ -139,8 +99,8 @@ func (w *Workspace) leaveRoom(relation uint32, after int64) error {
 	for rowid := first; rowid <= last; rowid++ {
 		image, err := RowImage(w.Conn, table, rowid)
 		if image != nil {
-			if err = w.writeImage(RowID{relation, rowid}, image, nil); err == nil {
-				err = w.writeImage(RowID{relation, rowid + shift}, nil, image)
+			if err = w.writeImage(RowID{relation, rowid}, image, nil, isUnique); err == nil {
+				err = w.writeImage(RowID{relation, rowid + shift}, nil, image, isUnique)
 			}
 		}
 		if err != nil {

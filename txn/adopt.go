@@ -181,9 +181,7 @@ func (t *Transaction) renewRows(ctx context.Context, p *Portal) error {
 	st := t.step(p, script.Check)
 	err := t.onNewestState(ctx, 0, func() (err error) {
 		for i := 0; err == nil && i < len(p.Plan.Refiled); i++ {
-			var copied []raftlog.Operation
-			copied, err = rowlocks.Copy(t.space.Conn, p.Plan.Catalog.RelationByOID(p.Plan.Refiled[i]), t.largeBytes())
-			st.OnSnapshot = append(st.OnSnapshot, copied...)
+			st.OnSnapshot, err = t.appendCopy(st.OnSnapshot, p.Plan.Refiled[i])
 		}
 		return err
 	})
@@ -195,4 +193,18 @@ func (t *Transaction) renewRows(ctx context.Context, p *Portal) error {
 	}
 	t.script.Push(st)
 	return nil
+}
+
+// appendCopy appends the operations that give a table in another workspace the rows which it has in this one, unless the table is large.
+func (t *Transaction) appendCopy(operations []raftlog.Operation, table uint32) ([]raftlog.Operation, error) {
+	name := catalog.TablePhysical(table)
+	if size, err := t.space.Conn.TableSize(name); err != nil || size.Bytes > t.largeBytes() {
+		return operations, err
+	}
+	operations = append(operations, raftlog.Operation{Kind: raftlog.OpUncheck}, raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM " + name + " AS copied"})
+	err := t.space.CopyRows(table, t.largeBytes(), func(op raftlog.Operation) error {
+		operations = append(operations, op)
+		return nil
+	})
+	return append(operations, raftlog.Operation{Kind: raftlog.OpCheck}), err
 }

@@ -94,10 +94,10 @@ func (t *Transaction) assume(st *script.Step) error {
 		return nil
 	}
 	t.equipLog(st)
-	fits, _, err := t.space.Assume(catalog.TablePhysical(from.Row.Relation), from.Row.Row, []byte(from.Values))
+	outcome, err := t.space.Assume(sqlfsm.RowID{Relation: from.Row.Relation, Row: from.Row.Row}, []byte(from.Values))
 	if err != nil {
 		return t.workspaceFailed(t.Running(), err)
-	} else if !fits {
+	} else if outcome == sqlfsm.NotRenewable {
 		return script.Conflict(nil)
 	}
 	return nil

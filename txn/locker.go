@@ -11,6 +11,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 	"polyreme/txn/overlay"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
@@ -118,9 +119,9 @@ func (l *locker) Lock(b *exec.Batch) error {
 		switch outcome, err := k.renewLocked(chosen); {
 		case err != nil:
 			return err
-		case outcome == rowlocks.SomeRenewed && skips: // Other candidates may have to take their places.
+		case outcome == sqlfsm.Renewed && skips: // Other candidates may have to take their places.
 			continue
-		case outcome != rowlocks.NotRenewable:
+		case outcome != sqlfsm.NotRenewable:
 			return k.finish(chosen, skips, false)
 		}
 		if t.locks.Ranges() > 0 {

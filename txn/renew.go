@@ -7,7 +7,6 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/sqlfsm"
 	"polyreme/txn/resultset"
-	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
 
@@ -30,31 +29,31 @@ func (k *locking) renewFound() (done bool, err error) {
 		return false, nil
 	}
 	outcome, err := k.renew(rows, k.found.Newer)
-	return outcome != rowlocks.NotRenewable, err
+	return outcome != sqlfsm.NotRenewable, err
 }
 
 // renewLocked gives the workspace the newest versions of the rows of some candidates, which have their locks.
-func (k *locking) renewLocked(chosen []int) (rowlocks.Renewal, error) {
+func (k *locking) renewLocked(chosen []int) (sqlfsm.Renewal, error) {
 	var rows []int
 	for _, c := range chosen {
 		rows = append(rows, k.rowsOfOthers(k.spans[c][0], k.spans[c][1])...)
 	}
 	if k.outdated || !k.mayRenew(rows) {
-		return rowlocks.NotRenewable, nil
+		return sqlfsm.NotRenewable, nil
 	}
 	newest, err := k.tx.node.Store.Reader(k.ctx)
 	if err != nil {
-		return rowlocks.NotRenewable, err
+		return sqlfsm.NotRenewable, err
 	}
 	defer newest.Release()
 	k.beginTrail()
 	return k.renew(rows, newest)
 }
 
-func (k *locking) renew(rows []int, from *sqlfsm.Reader) (rowlocks.Renewal, error) {
+func (k *locking) renew(rows []int, from *sqlfsm.Reader) (sqlfsm.Renewal, error) {
 	t := k.tx
 	if from == nil || from.Schema != t.space.Schema {
-		return rowlocks.NotRenewable, nil
+		return sqlfsm.NotRenewable, nil
 	}
 	t.equipLog(t.step(k.portal, script.Check))
 	outcome, err := k.trail.Renew(rows, from, t.space.Workspace)

@@ -5,34 +5,23 @@ import (
 	"polyreme/sqlfsm"
 )
 
-// Renewal is the outcome of Trail.Renew.
-type Renewal uint8
-
-// The outcomes.
-const (
-	AllCurrent   Renewal = iota // the workspace had the rows already
-	SomeRenewed                 // it has them now
-	NotRenewable                // only a newer state can give it one of them
-)
-
 // Renew gives a workspace the versions that some rows of the trail have in a newer snapshot. That is not possible for a row which the
 // workspace lacks, which has been deleted or has left its place, or which has got another unique key or parent (sqlfsm.Workspace.Assume).
-func (t *Trail) Renew(rows []int, from *sqlfsm.Reader, w *sqlfsm.Workspace) (outcome Renewal, err error) {
+func (t *Trail) Renew(rows []int, from *sqlfsm.Reader, w *sqlfsm.Workspace) (outcome sqlfsm.Renewal, err error) {
 	if !t.inPlace(rows, from, w) {
-		return NotRenewable, nil
+		return sqlfsm.NotRenewable, nil
 	}
 	for _, i := range rows {
 		c := &t.rows[i]
-		table := catalog.TablePhysical(c.Key.Relation)
-		image, err := sqlfsm.RowImage(from.Conn, table, c.place)
+		image, err := sqlfsm.RowImage(from.Conn, catalog.TablePhysical(c.Key.Relation), c.place)
 		if image == nil {
-			return NotRenewable, from.Err(err)
+			return sqlfsm.NotRenewable, from.Err(err)
 		}
-		fits, differed, err := w.Assume(table, c.place, image)
-		if !fits {
-			return NotRenewable, err
-		} else if differed {
-			outcome, c.overwritten = SomeRenewed, c.overwritten || t.began.Newer == nil && t.began.Workspace == w
+		switch one, err := w.Assume(sqlfsm.RowID{Relation: c.Key.Relation, Row: c.place}, image); one {
+		case sqlfsm.NotRenewable:
+			return one, err
+		case sqlfsm.Renewed:
+			outcome, c.overwritten = one, c.overwritten || t.began.Newer == nil && t.began.Workspace == w
 		}
 	}
 	return outcome, nil
