@@ -176,7 +176,7 @@ func TestFastPath(t *testing.T) {
 }
 
 // TestGatesOpenApart: a gate that opens asks for a newer state only of those who pass it afterwards. A long transaction would
-// otherwise move whenever any gate of its database opens.
+// otherwise be rebased whenever any gate of its database opens.
 func TestGatesOpenApart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, _, b, c := newWorld(t)

@@ -50,8 +50,8 @@ func TestLocalTablesStayOutOfTheLog(t *testing.T) {
 	}
 }
 
-// A local table has the rows of a permanent one that gets the same statements, whatever of it is in memory, and while another writer makes
-// the transactions move. In the end it is replicated.
+// A local table has the rows of a permanent one that gets the same statements, whatever of it is in memory, and while another writer gives
+// the transactions newer states. In the end it is replicated.
 func TestLocalTablesKeepTheirRows(t *testing.T) {
 	writes := []string{
 		"INSERT INTO $t (k, word) SELECT i % 50, repeat(md5(i::text), 1 + i % 40) FROM generate_series($n, $n + 700) i",

@@ -65,7 +65,7 @@ func TestUpdatedRowsAreReadAnew(t *testing.T) {
 	sqltest.Expect(t, block, "COMMIT; SELECT sum(n) FROM account", "10600")
 }
 
-// Where neither a view nor a row read anew will do, a long block imports what others have changed. It moves only each time that it has grown by a part.
+// Where neither a view nor a row read anew will do, a long block imports what others have changed. It is rebased only each time that it has grown by a part.
 func TestLongBlocksImportChanges(t *testing.T) {
 	const rounds = 150
 	for name, k := range map[string]struct{ sql, want string }{

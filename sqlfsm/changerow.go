@@ -99,7 +99,7 @@ func (x *executor) owns(table string, row int64) bool {
 	return known && lowest != math.MinInt64 && row >= lowest
 }
 
-// PlaceOf returns a number for a row that stays the same where the workspace moves to another state:
+// PlaceOf returns a number for a row that stays the same where the workspace gets another state:
 // its rowid, but for those that the transaction has inserted into a table that numbers them. These
 // are counted from 0 downwards.
 func (w *Workspace) PlaceOf(table string, rowid int64) int64 {

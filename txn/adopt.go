@@ -20,8 +20,8 @@ import (
 
 // Changes of the schema at REPEATABLE READ
 //
-// Where the snapshot lacks a definition that a statement needs (plans.Snapshot), the transaction moves to a workspace that has
-// the rows of the snapshot in the newer schema, as one at READ COMMITTED moves to a newer state.
+// Where the snapshot lacks a definition that a statement needs (plans.Snapshot), the transaction is rebased on a workspace that has
+// the rows of the snapshot in the newer schema.
 
 // seen is how a transaction sees its snapshot.
 type seen struct {
@@ -129,7 +129,7 @@ func (t *Transaction) followOnSnapshot(ctx context.Context) error {
 // errNotAdopted tells that the old rows of a table violate a new constraint, or are too many for a new index.
 var errNotAdopted = errors.New("the snapshot cannot be adopted")
 
-// adopt moves the transaction to a workspace in which it sees its snapshot so.
+// adopt rebases the transaction on a workspace in which it sees its snapshot so.
 func (t *Transaction) adopt(ctx context.Context, s plans.Snapshot) error {
 	planned, err := plan.Adopt(s.Adoptions(), t.optionsOf(ctx, s.Through, t.settings))
 	if err != nil {

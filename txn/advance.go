@@ -15,18 +15,18 @@ import (
 // and those for which it is not enough to read their rows anew (renew.go). The workspace then imports the rows that others have changed
 // (sqlfsm/import.go). That costs the same however much the transaction has done, and each row is imported once.
 //
-// The transaction moves instead (replay.go) where that is cheaper, or where others have changed more than rows. Either way, open queries keep
+// The transaction is rebased instead (replay.go) where that is cheaper, or where others have changed more than rows. Either way, open queries keep
 // the workspace as it was.
 
-// importsPerMove bounds what a workspace imports in all, in times the cost of a move. Until it moves, it keeps an old state of the file alive.
-const importsPerMove = 4
+// importsPerRebase bounds what a workspace imports in all, in times the cost of a rebase. Until it is rebased, it keeps an old state of the file alive.
+const importsPerRebase = 4
 
 // advance gives the workspace the newest state. It must have nothing but what the script has.
 func (t *Transaction) advance(ctx context.Context) error {
 	if imported, err := t.importChanges(ctx); imported || err != nil {
 		return err
 	}
-	return t.move(ctx)
+	return t.rebase(ctx)
 }
 
 // advanceAmid is advance for a statement that is under way.
@@ -42,10 +42,10 @@ func (t *Transaction) mayImport() bool {
 	return t.stands() && !t.oneSnapshot() && t.changed.HasAllRows() && len(t.hot.unconfirmed) == 0
 }
 
-// isLong tells whether a move costs so much that it pays to prepare for an import.
-func (t *Transaction) isLong() bool { return t.costOfMove() > 10*moveCost }
+// isLong tells whether a rebase costs so much that it pays to prepare for an import.
+func (t *Transaction) isLong() bool { return t.costOfRebase() > 10*rebaseCost }
 
-// importChanges is advance without a move. Where it has not imported all, the transaction has to move.
+// importChanges is advance without a rebase. Where it has not imported all, the transaction has to be rebased.
 func (t *Transaction) importChanges(ctx context.Context) (imported bool, err error) {
 	if !t.mayImport() {
 		return false, nil
@@ -56,10 +56,10 @@ func (t *Transaction) importChanges(ctx context.Context) (imported bool, err err
 		return false, err
 	}
 	defer newest.Release()
-	most := int(t.costOfMove() / renewCostPerRow)
-	rows, known := t.node.Store.ChangedRows(s.Index, importsPerMove*most)
+	most := int(t.costOfRebase() / renewCostPerRow)
+	rows, known := t.node.Store.ChangedRows(s.Index, importsPerRebase*most)
 	rows = slices.DeleteFunc(rows, t.hasLastWord)
-	if !known || len(rows) > most || s.imported+len(rows) > importsPerMove*most || newest.Schema != s.Schema || slices.ContainsFunc(rows, t.barsWriters) {
+	if !known || len(rows) > most || s.imported+len(rows) > importsPerRebase*most || newest.Schema != s.Schema || slices.ContainsFunc(rows, t.barsWriters) {
 		return false, nil
 	}
 	if len(s.open) > 0 {
@@ -69,7 +69,7 @@ func (t *Transaction) importChanges(ctx context.Context) (imported bool, err err
 	}
 	t.space.imported += max(len(rows), 1)
 	err = t.beside(ctx, func() error { return t.space.Import(newest, rows) })
-	if errors.Is(err, sqlfsm.ErrNotImported) || dependsOnData(err) && t.stands() { // A move finds out what that means.
+	if errors.Is(err, sqlfsm.ErrNotImported) || dependsOnData(err) && t.stands() { // A rebase finds out what that means.
 		return false, nil
 	}
 	return err == nil, err

@@ -74,7 +74,7 @@ func (t *Transaction) workAhead(ctx context.Context, p *Portal) (err error) {
 	if err := t.reachIndex(ctx, t.index); err != nil {
 		return err
 	}
-	return t.move(ctx) // to a state that has the keys
+	return t.rebase(ctx) // to a state that has the keys
 }
 
 // checkNewestRows tries a statement ahead whose small tables have other rows than the snapshot of REPEATABLE READ: a new

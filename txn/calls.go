@@ -12,9 +12,9 @@ import (
 //
 // A function that a schema declares has statements of its own. Where a call depends on no row of
 // the statement around it, it runs before that one, which has the result as a parameter
-// (plan.Call): so it may wait for locks, and move the transaction to another state. The log never
+// (plan.Call): so it may wait for locks, and give the transaction another state. The log never
 // has a call. Others run while the query computes a row. What the client keeps about that is put aside
-// for them (Amid). The query keeps its workspace if the transaction moves meanwhile.
+// for them (Amid). The query keeps its workspace if the transaction gets another one meanwhile.
 
 // callFirst runs the functions whose results the statement of p has as parameters.
 func (c *Client) callFirst(ctx context.Context, p *Portal) (err error) {

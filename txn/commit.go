@@ -159,7 +159,7 @@ func (t *Transaction) checkDeferred(ctx context.Context) error {
 		return nil
 	}
 	if !t.oneSnapshot() {
-		if err := t.moveToNewest(ctx); err != nil {
+		if err := t.rebaseOnNewest(ctx); err != nil {
 			return err
 		}
 	}
@@ -216,14 +216,14 @@ func (t *Transaction) awaitChildren(ctx context.Context, children []locks.Item) 
 	if err != nil || !g.Waited || t.oneSnapshot() {
 		return false, err
 	}
-	return true, t.moveToNewest(ctx)
+	return true, t.rebaseOnNewest(ctx)
 }
 
-func (t *Transaction) moveToNewest(ctx context.Context) error {
+func (t *Transaction) rebaseOnNewest(ctx context.Context) error {
 	if err := t.catchUp(ctx); err != nil {
 		return err
 	}
-	return t.move(ctx)
+	return t.rebase(ctx)
 }
 
 // followSchema makes the script fit the newest schema. Those who have to take turns: each that commits DDL
@@ -232,13 +232,13 @@ func (t *Transaction) followSchema(ctx context.Context) error {
 	if t.changesSchema() {
 		t.ask(ctx, []locks.Item{locks.OnTurn(0)})
 	}
-	return t.moveToNewest(ctx)
+	return t.rebaseOnNewest(ctx)
 }
 
 // explainConflict finds out why the log has refused the rows of the transaction: a key that somebody took
 // without a lock is a violation like any other.
 func (t *Transaction) explainConflict(ctx context.Context, result *raftlog.Result) error {
-	if err := t.moveToNewest(ctx); err != nil && pgerr.Code(err)[:1] != "5" {
+	if err := t.rebaseOnNewest(ctx); err != nil && pgerr.Code(err)[:1] != "5" {
 		return err
 	} else if err == nil {
 		if err := t.checkForeignKeys(ctx, nil); err != nil {

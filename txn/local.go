@@ -25,7 +25,7 @@ import (
 // Local temporary tables
 //
 // The session keeps their definitions in memory (package local) and their rows in pages of its own, which each of its workspaces attaches. So
-// a statement that needs them runs in a workspace. What it does to them is a step of the script like any other, which ROLLBACK TO undoes and a move
+// a statement that needs them runs in a workspace. What it does to them is a step of the script like any other, which ROLLBACK TO undoes and a rebase
 // runs again. COMMIT takes the changed pages from the workspace, and gives the log only the other steps (script.ForLog).
 //
 // The system catalogs get the rows of local relations when a statement is about to read them, and only in the workspace.

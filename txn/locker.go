@@ -53,15 +53,15 @@ func (t *Transaction) shares(p *plans.Plan, table uint32) bool {
 
 // locker implements exec.Locker for one query.
 type locker struct {
-	tx     *Transaction
-	portal *Portal
-	space  *space       // that the query runs in
-	found  overlay.View // that it reads there
-	writes int          // Transaction.writes when it began
-	locked int          // how many rows it has locked
-	moves  int          // how often the transaction has moved for it while it held ranges
-	view   view
-	needed raftlog.Index // the state that has all that the last holders of its locks did
+	tx       *Transaction
+	portal   *Portal
+	space    *space       // that the query runs in
+	found    overlay.View // that it reads there
+	writes   int          // Transaction.writes when it began
+	locked   int          // how many rows it has locked
+	advances int          // how often the workspace has needed a newer state for it while it held ranges
+	view     view
+	needed   raftlog.Index // the state that has all that the last holders of its locks did
 }
 
 // locking is one call of Lock.
@@ -74,13 +74,13 @@ type locking struct {
 	before  int              // how many locks the transaction had
 	foundAt raftlog.Index    // the state in which the query has found the candidates
 
-	rows  []rowlocks.Row // of all candidates, as they were found
-	spans [][2]int       // of each candidate among them
-	marks []int          // the number of each one's mark
-	own   []bool         // the transaction may have changed it since; nil for none
-	asked []rowlocks.Row // whose locks it has asked for last
-	last  tableOfRows
-	trail *rowlocks.Trail // nil while the query reads just the workspace that the transaction stands on, and that is current
+	rows   []rowlocks.Row // of all candidates, as they were found
+	spans  [][2]int       // of each candidate among them
+	marks  []int          // the number of each one's mark
+	own    []bool         // the transaction may have changed it since; nil for none
+	asked  []rowlocks.Row // whose locks it has asked for last
+	last   tableOfRows
+	chains *rowlocks.Chains // nil while the query reads just the workspace that the transaction stands on, and that is current
 
 	outdated bool // the leader has refused its last request, since a row has left its place
 	renewed  bool // the workspace has the rows at least as new as the query's view
@@ -125,7 +125,7 @@ func (l *locker) Lock(b *exec.Batch) error {
 			return k.finish(chosen, skips, false)
 		}
 		if t.locks.Ranges() > 0 {
-			k.moves++
+			k.advances++
 		}
 		if err := k.advance(); err != nil {
 			return err
@@ -133,9 +133,9 @@ func (l *locker) Lock(b *exec.Batch) error {
 	}
 }
 
-// rangeMovesMax is how often a large statement moves the transaction before it locks all rows of its table in the place of ranges. Each move
-// writes all changes so far again, so a statement that others keep overtaking would never end.
-const rangeMovesMax = 4
+// rangeAdvancesMax is how often a large statement takes a newer state before it locks all rows of its table in the place of ranges. Each time it
+// may have to write all changes so far again, so a statement that others keep overtaking would never end.
+const rangeAdvancesMax = 4
 
 // locksRanges tells whether the leader knows locks of ranges.
 func (t *Transaction) locksRanges() bool { return t.node.Store.Version().Has(raftlog.RowRanges) }
@@ -211,18 +211,18 @@ func (k *locking) follow() error {
 	if t.space == k.space && k.found.Newer == nil {
 		return nil
 	}
-	k.beginTrail()
+	k.beginChains()
 	if err := k.reachView(); err != nil {
 		return err
 	}
-	k.trail.Follow(t.space.Workspace)
-	k.trail.DropLeft(t.locks, k.before)
+	k.chains.Follow(t.space.Workspace)
+	k.chains.DropLeft(t.locks, k.before)
 	return nil
 }
 
-func (k *locking) beginTrail() {
-	if k.trail == nil {
-		k.trail = rowlocks.NewTrail(k.tx.node.Store, k.found, k.rows, k.portal.byKey.began(k.portal))
+func (k *locking) beginChains() {
+	if k.chains == nil {
+		k.chains = rowlocks.NewChains(k.tx.node.Store, k.found, k.rows, k.portal.byKey.began(k.portal))
 	}
 }
 
@@ -231,7 +231,7 @@ func (k *locking) reachView() error {
 	if k.renewed {
 		return nil
 	}
-	lacks, err := k.trail.LackedBy(k.portal.Plan.Catalog, k.tx.space.Workspace)
+	lacks, err := k.chains.LackedBy(k.portal.Plan.Catalog, k.tx.space.Workspace)
 	if err != nil || !lacks {
 		return err
 	}
@@ -245,8 +245,8 @@ func (k *locking) reachView() error {
 func (k *locking) sharedRows(rows []rowlocks.Row, candidate int) []rowlocks.Row {
 	for i := k.spans[candidate][0]; i < k.spans[candidate][1]; i++ {
 		row, there := k.rows[i], true
-		if k.trail != nil {
-			row, there = k.trail.Now(i, k.tx.space.Workspace)
+		if k.chains != nil {
+			row, there = k.chains.Now(i, k.tx.space.Workspace)
 		}
 		done := row.Changes && k.tableOf(row).covered && !k.tx.oneSnapshot() // nothing is left to ask or to compare
 		if there && !done && k.isShared(overlay.View{Workspace: k.tx.space.Workspace}, row) {
@@ -314,7 +314,7 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 		if r.Items = rowlocks.ItemsOf(rows[:n]); rows[0].Wait == ast.LockWaitError {
 			r.Wait = locks.Fail
 		} else {
-			r.Items = rowlocks.Condensed(t.locks, k.locked, r.Items, t.locksRanges() && k.moves < rangeMovesMax)
+			r.Items = rowlocks.Condensed(t.locks, k.locked, r.Items, t.locksRanges() && k.advances < rangeAdvancesMax)
 		}
 		r.Inherits = k.portal.byKey != nil && k.portal.byKey.heir && len(k.asked) == 1 && r.Items[0].Key.Scope == locks.OneRow && r.Items[0].Mode == locks.ForNoKeyUpdate
 		got, err := t.lockFound(k.ctx, &k.view, t.space.Index, r)
@@ -344,13 +344,13 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 // transaction itself has changed since the query began, as PostgreSQL does.
 func (k *locking) revise() error {
 	t := k.tx
-	if k.trail == nil || k.own == nil && (t.oneSnapshot() || !t.node.Store.Changed(k.portal.Plan.ReadsRelations, k.foundAt)) {
+	if k.chains == nil || k.own == nil && (t.oneSnapshot() || !t.node.Store.Changed(k.portal.Plan.ReadsRelations, k.foundAt)) {
 		return nil
 	}
 	for n := range k.Candidates {
 		c, versions := &k.Candidates[n], []*exec.Version(nil)
 		for i := k.spans[n][0]; i < k.spans[n][1] && c.Verdict == exec.Pending; i++ {
-			now, differs, err := k.trail.Newest(i, k.portal.Plan.Catalog, t.space.Workspace)
+			now, differs, err := k.chains.Newest(i, k.portal.Plan.Catalog, t.space.Workspace)
 			switch {
 			case err != nil:
 				return err
@@ -398,7 +398,7 @@ func (k *locking) finish(chosen []int, skips, stale bool) error {
 		k.Candidates[c].Verdict = exec.Locked
 	}
 	rows := k.asked
-	if skips || k.trail != nil {
+	if skips || k.chains != nil {
 		rows = k.rowsOf(chosen)
 	}
 	if k.locked += len(rows); skips { // what it has locked and does not want any more is for others

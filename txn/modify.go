@@ -267,7 +267,7 @@ func (u *Upserting) Meet(rowid int64) {
 }
 
 // Assert runs the query of a constraint for so many sets of parameters, and returns a row that violates
-// it, or nil. It runs again wherever the transaction moves, and in the log; violation makes the error for
+// it, or nil. It runs again wherever the transaction is rebased, and in the log; violation makes the error for
 // a row that it finds then.
 func (t *Transaction) Assert(ctx context.Context, p *Portal, sets int, violation func([]types.Value) error) ([]types.Value, error) {
 	if err := cmp.Or(t.makeRoom(), t.stateFor(ctx, p)); err != nil {

@@ -18,7 +18,7 @@ import (
 // Rows that are in a statement's way
 //
 // A row that has a new key already, or refers to one that is to go, counts as it is now, whatever the snapshot has. If
-// others have changed it since, a transaction at SERIALIZABLE moves. One at REPEATABLE READ takes the row out of its
+// others have changed it since, a transaction at SERIALIZABLE is rebased. One at REPEATABLE READ takes the row out of its
 // workspace, and the newest state decides (meetOthers). PostgreSQL goes on showing the old row, even beside a new
 // one with its key. So the workspace keeps it in a table of rows that are gone, which later searches read, too. Who wants
 // to lock or change such a row gets 40001.

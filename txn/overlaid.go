@@ -10,18 +10,18 @@ import (
 	"polyreme/txn/overlay"
 )
 
-// A move costs about moveCost and moveCostPerRow for each change of a row, in the units of the planner. A view about doubles the cost of
+// A rebase costs about rebaseCost and rebaseCostPerRow for each change of a row, in the units of the planner. A view about doubles the cost of
 // its query, for it reads two trees in the place of one.
 const (
-	moveCost       = 10
-	moveCostPerRow = 2
+	rebaseCost       = 10
+	rebaseCostPerRow = 2
 )
 
-func (t *Transaction) costOfMove() float64 {
-	return moveCost + moveCostPerRow*float64(int64(t.changed.Count())+t.localRows)
+func (t *Transaction) costOfRebase() float64 {
+	return rebaseCost + rebaseCostPerRow*float64(int64(t.changed.Count())+t.localRows)
 }
 
-// viewFor is stateFor for a statement whose query can read a view in the place of a move. The caller must call dropView in the end.
+// viewFor is stateFor for a statement whose query can read a view in the place of a rebase. The caller must call dropView in the end.
 func (t *Transaction) viewFor(ctx context.Context, p *Portal) error {
 	stale, err := t.staleFor(ctx, p.Plan)
 	if err != nil {
@@ -40,14 +40,14 @@ func (t *Transaction) takeView(ctx context.Context, p *Portal, stale bool) error
 	return t.takeState(ctx, p, stale)
 }
 
-// layOver gives p a view over the newest snapshot, if its query can read one and that is cheaper than a move.
+// layOver gives p a view over the newest snapshot, if its query can read one and that is cheaper than a rebase.
 func (t *Transaction) layOver(ctx context.Context, p *Portal) error {
 	changed, fits := t.changedTables(p)
 	if !fits {
 		return nil
 	}
 	query, err := t.planned(ctx, p, t.space.Conn)
-	if err != nil || query.Cost > t.costOfMove() {
+	if err != nil || query.Cost > t.costOfRebase() {
 		return err
 	}
 	newest, err := t.node.Store.Reader(ctx)

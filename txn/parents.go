@@ -37,7 +37,7 @@ func (t *Transaction) deferParent(k *catalog.Constraint, key []types.Value) erro
 
 // lockParents locks the rows with some keys of a foreign key, and counts them. It fails if others have taken one of the keys away.
 func (t *Transaction) lockParents(ctx context.Context, constraint uint32, keys [][]types.Value, locked *int) error {
-	for moved := false; ; moved = true {
+	for advanced := false; ; advanced = true {
 		if err := t.enter(ctx); err != nil {
 			return err
 		}
@@ -64,12 +64,12 @@ func (t *Transaction) lockParents(ctx context.Context, constraint uint32, keys [
 			return err
 		case stale && t.oneSnapshot():
 			return t.meetOthers(ctx)
-		case !stale && moved:
+		case !stale && advanced:
 			return t.checkForeignKeys(ctx, func(other uint32) bool { return other != constraint })
 		case !stale:
 			return nil
 		}
-		if err := t.move(ctx); err != nil {
+		if err := t.rebase(ctx); err != nil {
 			return err
 		}
 	}

@@ -235,7 +235,7 @@ func (t *Transaction) followOthers(ctx context.Context) error {
 	if t.isolated() {
 		return t.followOnSnapshot(ctx)
 	}
-	return t.move(ctx)
+	return t.rebase(ctx)
 }
 
 // freshPlan makes sure that p is planned for the newest catalog here, that it has the locks of that plan,
@@ -271,7 +271,7 @@ func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
 		if !older && (t.admitted == admitted || t.oneSnapshot() || !t.lacks(t.admitted, p.Plan)) {
 			return nil
 		}
-		if err := t.move(ctx); err != nil || p.Plan.Kind == plan.Schema && p.Plan.Version == uint64(t.space.Schema) {
+		if err := t.rebase(ctx); err != nil || p.Plan.Kind == plan.Schema && p.Plan.Version == uint64(t.space.Schema) {
 			return err
 		}
 	}

@@ -16,9 +16,9 @@ import (
 // version of just that row, which costs the same however much the transaction has done. That is no step of the script, since every later state has
 // that version too. All other rows of the workspace stay as old as they were, so later statements still read a view, or go by their own locks.
 //
-// Where that is not enough the workspace gets the newest state (advance.go): see mayRenew, and rowlocks.Trail.Renew.
+// Where that is not enough the workspace gets the newest state (advance.go): see mayRenew, and rowlocks.Chains.Renew.
 
-// renewCostPerRow is in the units of moveCost.
+// renewCostPerRow is in the units of rebaseCost.
 const renewCostPerRow = 3
 
 // renewFound gives the workspace the rows of all candidates as the query's view has them. It tells whether that could be done.
@@ -46,7 +46,7 @@ func (k *locking) renewLocked(chosen []int) (sqlfsm.Renewal, error) {
 		return sqlfsm.NotRenewable, err
 	}
 	defer newest.Release()
-	k.beginTrail()
+	k.beginChains()
 	return k.renew(rows, newest)
 }
 
@@ -56,7 +56,7 @@ func (k *locking) renew(rows []int, from *sqlfsm.Reader) (sqlfsm.Renewal, error)
 		return sqlfsm.NotRenewable, nil
 	}
 	t.equipLog(t.step(k.portal, script.Check))
-	outcome, err := k.trail.Renew(rows, from, t.space.Workspace)
+	outcome, err := k.chains.Renew(rows, from, t.space.Workspace)
 	if k.renewed = true; err == nil || dependsOnData(err) { // The row may violate a constraint that is NOT VALID.
 		return outcome, nil
 	}
@@ -69,8 +69,8 @@ func (k *locking) rowsOfOthers(from, to int) (rows []int) {
 	t := k.tx
 	for i := from; i < to; i++ {
 		key := k.rows[i].Key
-		if k.trail != nil {
-			now, _ := k.trail.Now(i, t.space.Workspace)
+		if k.chains != nil {
+			now, _ := k.chains.Now(i, t.space.Workspace)
 			key = now.Key
 		}
 		inherited := slices.ContainsFunc(t.hot.unconfirmed, func(from *script.Inheritance) bool { return from.Row == key })
@@ -81,10 +81,10 @@ func (k *locking) rowsOfOthers(from, to int) (rows []int) {
 	return rows
 }
 
-// mayRenew tells whether newer versions of some rows are all that the statement needs, and are cheaper than a move.
+// mayRenew tells whether newer versions of some rows are all that the statement needs, and are cheaper than a rebase.
 func (k *locking) mayRenew(rows []int) bool {
 	t, p := k.tx, k.portal.Plan
-	if t.oneSnapshot() || t.changesSchema() || !t.changed.Complete() || p.Rival || t.locks.Ranges() > 0 || renewCostPerRow*float64(len(rows)) > t.costOfMove() {
+	if t.oneSnapshot() || t.changesSchema() || !t.changed.Complete() || p.Rival || t.locks.Ranges() > 0 || renewCostPerRow*float64(len(rows)) > t.costOfRebase() {
 		return false
 	}
 	for _, row := range k.rows {

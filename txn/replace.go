@@ -44,7 +44,7 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 		return err
 	}
 	if t.space.imported > 0 || t.node.Store.Changed(t.existing(a.tables()), t.space.Index) { // Only its own pages are to count.
-		if err := t.move(ctx); err != nil {
+		if err := t.rebase(ctx); err != nil {
 			return err
 		}
 	}
@@ -69,7 +69,7 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 		patch, err = t.sendPatch(ctx, &sender, r.Patched, dirties)
 	}
 	if pgerr.Code(err) == pgerr.DiskFull && onlyDeletes { // a long entry needs less room, and may use the reserve
-		return t.move(ctx)
+		return t.rebase(ctx)
 	} else if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	if err := t.reachIndex(ctx, t.index); err != nil {
 		return err
 	}
-	return t.move(ctx)
+	return t.rebase(ctx)
 }
 
 // sentAhead are the tables that go ahead of an entry.

@@ -97,7 +97,7 @@ func (w *writing) runOnce(ctx context.Context) (result raftlog.StatementResult, 
 		w.stale, err = w.lock(ctx, failure)
 	}
 	if err == nil && w.stale && !t.oneSnapshot() {
-		done, err = w.moveOn(ctx, attempt, failure == nil && w.mayKeepChanges())
+		done, err = w.advance(ctx, attempt, failure == nil && w.mayKeepChanges())
 		return result, done, err
 	} else if err = cmp.Or(err, failure, attempt.keep()); err != nil {
 		return result, false, err
@@ -298,9 +298,9 @@ func (w *writing) done(ctx context.Context) error {
 	return err
 }
 
-// moveOn takes the write back, and gives the workspace the newest state. With keeps it tries the
+// advance takes the write back, and gives the workspace the newest state. With keeps it tries the
 // changes there that the write has made: if they fit it is done, and has run once.
-func (w *writing) moveOn(ctx context.Context, a attempt, keeps bool) (done bool, err error) {
+func (w *writing) advance(ctx context.Context, a attempt, keeps bool) (done bool, err error) {
 	t, made := w.tx, *w.step
 	if keeps {
 		if err := t.takeRows(&made, w.changes); err != nil {
@@ -308,7 +308,7 @@ func (w *writing) moveOn(ctx context.Context, a attempt, keeps bool) (done bool,
 		}
 	}
 	if t.takesBack = true; !a.hasSavepoint() {
-		err = t.move(ctx)
+		err = t.rebase(ctx)
 	} else if err = a.takeBack(); err == nil {
 		err = t.advance(ctx)
 	}

@@ -28,7 +28,7 @@ import (
 // A transaction that writes takes effect at its place in the log, so all that it has read must be the same
 // there (Kung and Robinson, On Optimistic Methods for Concurrency Control, 1981). A simple query by key goes
 // into the entry with the digest of its result. For all other reads the entry has the condition that their
-// tables are unchanged. Where they are not, COMMIT moves to the newest state, compares there what the client
+// tables are unchanged. Where they are not, COMMIT rebases the transaction on the newest state, compares there what the client
 // was shown, and tries with that state.
 //
 // Where others write to the same tables that often fails. So the transaction holds the tables that it has
@@ -282,7 +282,7 @@ func (t *Transaction) checkReads(ctx context.Context, again bool) error {
 	if err := t.reachIndex(ctx, max(t.index, g.AsNewAs())); err != nil || !again && !t.node.Store.Changed(read, t.state) {
 		return err
 	}
-	return t.move(ctx)
+	return t.rebase(ctx)
 }
 
 // readConditions say that the tables which the transaction has read are as in its state.
@@ -320,7 +320,7 @@ func (t *Transaction) holdReads(ctx context.Context, p *plans.Plan) error {
 	if err := t.reachIndex(ctx, g.AsNewAs()); err != nil || !t.node.Store.Changed(fresh, t.space.Index) {
 		return err
 	}
-	return t.move(ctx)
+	return t.rebase(ctx)
 }
 
 // rest tells that it is the client's turn.

@@ -90,7 +90,7 @@ func (t *Transaction) outdated(ctx context.Context, g locks.Grant, p *plans.Plan
 }
 
 // lastHeld is the state that has all that the last holders of some rows did. Who has a table to itself takes no locks of
-// rows, so for a transaction that cannot move the locks of its tables count, too.
+// rows, so for a transaction that keeps one state the locks of its tables count, too.
 func (t *Transaction) lastHeld(g locks.Grant) raftlog.Index {
 	if t.oneSnapshot() {
 		return max(g.AsNewAs(), t.admitted)
@@ -113,7 +113,7 @@ func (t *Transaction) enter(ctx context.Context) error {
 		return err
 	}
 	if !t.isolated() && (t.reader == nil || t.state != 0) {
-		return t.move(ctx)
+		return t.rebase(ctx)
 	}
 	t.closeSpace()
 	err := t.takeSnapshot(ctx)
@@ -126,8 +126,8 @@ func (t *Transaction) enter(ctx context.Context) error {
 	return t.replayOrLose(ctx)
 }
 
-// move puts what the transaction did on the newest state. Queries that read the workspace keep that one.
-func (t *Transaction) move(ctx context.Context) (err error) {
+// rebase puts what the transaction did on the newest state. Queries that read the workspace keep that one.
+func (t *Transaction) rebase(ctx context.Context) (err error) {
 	if t.space == nil || len(t.space.open) > 0 || t.space.Grown() {
 		t.closeSpace()
 		t.space, err = t.openSpace(ctx, nil)

@@ -5,14 +5,14 @@ import (
 	"polyreme/sqlfsm"
 )
 
-// Renew gives a workspace the versions that some rows of the trail have in a newer snapshot. That is not possible for a row which the
+// Renew gives a workspace the versions that some of the rows have in a newer snapshot. That is not possible for a row which the
 // workspace lacks, which has been deleted or has left its place, or which has got another unique key or parent (sqlfsm.Workspace.Assume).
-func (t *Trail) Renew(rows []int, from *sqlfsm.Reader, w *sqlfsm.Workspace) (outcome sqlfsm.Renewal, err error) {
-	if !t.inPlace(rows, from, w) {
+func (s *Chains) Renew(rows []int, from *sqlfsm.Reader, w *sqlfsm.Workspace) (outcome sqlfsm.Renewal, err error) {
+	if !s.inPlace(rows, from, w) {
 		return sqlfsm.NotRenewable, nil
 	}
 	for _, i := range rows {
-		c := &t.rows[i]
+		c := &s.rows[i]
 		image, err := sqlfsm.RowImage(from.Conn, catalog.TablePhysical(c.Key.Relation), c.place)
 		if image == nil {
 			return sqlfsm.NotRenewable, from.Err(err)
@@ -21,24 +21,24 @@ func (t *Trail) Renew(rows []int, from *sqlfsm.Reader, w *sqlfsm.Workspace) (out
 		case sqlfsm.NotRenewable:
 			return one, err
 		case sqlfsm.Renewed:
-			outcome, c.overwritten = one, c.overwritten || t.began.Newer == nil && t.began.Workspace == w
+			outcome, c.overwritten = one, c.overwritten || s.began.Newer == nil && s.began.Workspace == w
 		}
 	}
 	return outcome, nil
 }
 
-// inPlace tells whether some rows have the same rowids in a workspace and in a snapshot as the trail knows.
-func (t *Trail) inPlace(rows []int, in *sqlfsm.Reader, w *sqlfsm.Workspace) bool {
+// inPlace tells whether some rows have the same rowids in a workspace and in a snapshot as the chains know.
+func (s *Chains) inPlace(rows []int, in *sqlfsm.Reader, w *sqlfsm.Workspace) bool {
 	places := map[uint32][]int64{}
 	for _, i := range rows {
-		c := &t.rows[i]
+		c := &s.rows[i]
 		if c.gone || w.Numbers(c.Key.Relation, c.place) {
 			return false
 		}
 		places[c.Key.Relation] = append(places[c.Key.Relation], c.place)
 	}
 	for table, known := range places { // in any order: one row is enough
-		now := t.store.Follow(table, known, t.index, in.Index)
+		now := s.store.Follow(table, known, s.index, in.Index)
 		for _, place := range known {
 			if at, there := now[place]; !there || at != place {
 				return false

@@ -254,7 +254,7 @@ func eachRow(conn *sqlite.Conn, sql string, params []types.Value, take func([]ty
 	}
 }
 
-// DropOutdated is for a statement that was taken back and has moved to a newer state. Of the locks after the first n it
+// DropOutdated is for a statement that was taken back and has got a newer state. Of the locks after the first n it
 // gives up those of rows that the workspace does not have: others have deleted them, and must not wait when they insert
 // them again. The same goes for new rowids that others have taken, whose rows would count as inserted.
 func (s Scope) DropOutdated(n int) error {

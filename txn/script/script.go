@@ -16,7 +16,7 @@ import (
 )
 
 // Script is what a transaction has done, in order. COMMIT sends it, it is put on another state where
-// the transaction moves, and ROLLBACK TO cuts it. All that follows from what was done is read from the
+// the transaction is rebased, and ROLLBACK TO cuts it. All that follows from what was done is read from the
 // steps that are left.
 type Script struct {
 	Steps []*Step

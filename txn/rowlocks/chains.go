@@ -14,71 +14,71 @@ import (
 	"polyreme/txn/overlay"
 )
 
-// Trail follows rows from the state in which a statement found them to newer ones.
-type Trail struct {
+// Chains are the update chains of some rows: they lead from the state in which a statement has found these rows to newer ones.
+type Chains struct {
 	store *sqlfsm.Store
 	began overlay.View
-	index raftlog.Index // of the state that it has come to
+	index raftlog.Index // of the state that they have come to
 	rows  []followed
 	texts rowTexts
 }
 
-// followed is a row of a Trail.
+// followed is the row of one chain.
 type followed struct {
 	Row         // as it was found
 	place int64 // now (sqlfsm.Workspace.PlaceOf)
 	own   bool  // only the transaction sees it, under a number that changes with the state
 	gone  bool
-	// overwritten tells that the view where the trail began has got a newer version of it (Renew).
+	// overwritten tells that the view where the chains began has got a newer version of it (Renew).
 	overwritten bool
 }
 
-// NewTrail begins with rows of a view. What has become of them up to the entry since does not count.
-func NewTrail(store *sqlfsm.Store, began overlay.View, found []Row, since raftlog.Index) *Trail {
-	t := &Trail{store: store, began: began, index: max(began.Index(), since), rows: make([]followed, len(found)), texts: rowTexts{}}
+// NewChains begins with rows of a view. What has become of them up to the entry since does not count.
+func NewChains(store *sqlfsm.Store, began overlay.View, found []Row, since raftlog.Index) *Chains {
+	s := &Chains{store: store, began: began, index: max(began.Index(), since), rows: make([]followed, len(found)), texts: rowTexts{}}
 	for i, c := range found {
-		t.rows[i] = followed{Row: c, place: began.PlaceOf(c.Key.Relation, c.Key.Row), own: began.Numbers(c.Key.Relation, c.Key.Row)}
+		s.rows[i] = followed{Row: c, place: began.PlaceOf(c.Key.Relation, c.Key.Row), own: began.Numbers(c.Key.Relation, c.Key.Row)}
 	}
-	return t
+	return s
 }
 
-// LackedBy tells whether a workspace is older than the view in which the trail began, and lacks one of the rows as they were found.
-func (t *Trail) LackedBy(cat *catalog.Catalog, w *sqlfsm.Workspace) (bool, error) {
-	for i := 0; i < len(t.rows) && w.Index < t.began.Index(); i++ {
-		if c := &t.rows[i]; c.own {
+// LackedBy tells whether a workspace is older than the view in which the chains began, and lacks one of the rows as they were found.
+func (s *Chains) LackedBy(cat *catalog.Catalog, w *sqlfsm.Workspace) (bool, error) {
+	for i := 0; i < len(s.rows) && w.Index < s.began.Index(); i++ {
+		if c := &s.rows[i]; c.own {
 			continue
 		} else if w.Numbers(c.Key.Relation, c.Key.Row) { // a new row of the transaction has that rowid there
 			return true, nil
 		}
-		if _, differs, err := t.Newest(i, cat, w); differs || err != nil {
+		if _, differs, err := s.Newest(i, cat, w); differs || err != nil {
 			return differs, err
 		}
 	}
 	return false, nil
 }
 
-// asFound returns the values that a row has in the view where the trail began.
-func (t *Trail) asFound(c *followed, cat *catalog.Catalog) ([]types.Value, error) {
-	source, rowid := t.began.Source(c.Key.Relation, c.Key.Row)
-	was, err := rowOf(source, t.texts.of(cat, c.Key.Relation), rowid)
-	return was, t.began.Workspace.Err(err)
+// asFound returns the values that a row has in the view where the chains began.
+func (s *Chains) asFound(c *followed, cat *catalog.Catalog) ([]types.Value, error) {
+	source, rowid := s.began.Source(c.Key.Relation, c.Key.Row)
+	was, err := rowOf(source, s.texts.of(cat, c.Key.Relation), rowid)
+	return was, s.began.Workspace.Err(err)
 }
 
 // Follow goes on to the state of a workspace.
-func (t *Trail) Follow(w *sqlfsm.Workspace) {
+func (s *Chains) Follow(w *sqlfsm.Workspace) {
 	places := map[uint32][]int64{}
-	for _, c := range t.rows {
+	for _, c := range s.rows {
 		if !c.own && !c.gone {
 			places[c.Key.Relation] = append(places[c.Key.Relation], c.place)
 		}
 	}
 	moved := make(map[uint32]map[int64]int64, len(places))
 	for table := range places {
-		moved[table] = t.store.Follow(table, places[table], t.index, w.Index)
+		moved[table] = s.store.Follow(table, places[table], s.index, w.Index)
 	}
-	t.index = max(t.index, w.Index)
-	for i := range t.rows {
-		c := &t.rows[i]
+	s.index = max(s.index, w.Index)
+	for i := range s.rows {
+		c := &s.rows[i]
 		if !c.own && !c.gone {
 			place, there := moved[c.Key.Relation][c.place]
 			c.place, c.gone = place, !there
@@ -96,15 +96,15 @@ func (c *followed) rowIn(w *sqlfsm.Workspace) int64 {
 func (c followed) left() bool { return !c.own && (c.gone || c.place != c.Key.Row) }
 
 // DropLeft gives up the locks, after the first n, of the places that its rows have left. Other rows may be there now.
-func (t *Trail) DropLeft(held *locks.Holder, n int) {
-	if !slices.ContainsFunc(t.rows, followed.left) {
+func (s *Chains) DropLeft(held *locks.Holder, n int) {
+	if !slices.ContainsFunc(s.rows, followed.left) {
 		return
 	}
 	left := map[locks.Key]bool{}
-	for _, c := range t.rows {
+	for _, c := range s.rows {
 		left[c.Key] = c.left()
 	}
-	for _, c := range t.rows {
+	for _, c := range s.rows {
 		if !c.gone {
 			delete(left, keyOf(c.Key.Relation, c.place))
 		}
@@ -112,25 +112,25 @@ func (t *Trail) DropLeft(held *locks.Holder, n int) {
 	held.Drop(n, func(it locks.Item) bool { return left[it.Key] })
 }
 
-// Now returns row number i where it is in the workspace that the trail has come to, and whether it is still there.
-func (t *Trail) Now(i int, w *sqlfsm.Workspace) (row Row, there bool) {
-	row = t.rows[i].Row
-	row.Key.Row = t.rows[i].rowIn(w)
-	return row, !t.rows[i].gone
+// Now returns row number i where it is in the workspace that the chains have come to, and whether it is still there.
+func (s *Chains) Now(i int, w *sqlfsm.Workspace) (row Row, there bool) {
+	row = s.rows[i].Row
+	row.Key.Row = s.rows[i].rowIn(w)
+	return row, !s.rows[i].gone
 }
 
-// Newest returns row number i as it is in that workspace, and whether it differs from what it was in the view where the trail began. For
+// Newest returns row number i as it is in that workspace, and whether it differs from what it was in the view where the chains began. For
 // FOR KEY SHARE only its keys count.
-func (t *Trail) Newest(i int, cat *catalog.Catalog, now *sqlfsm.Workspace) (v exec.Version, differs bool, err error) {
-	c := &t.rows[i]
+func (s *Chains) Newest(i int, cat *catalog.Catalog, now *sqlfsm.Workspace) (v exec.Version, differs bool, err error) {
+	c := &s.rows[i]
 	if c.gone {
 		return v, true, nil
 	}
 	v.RowID = c.rowIn(now)
-	if v.Values, err = rowOf(now.Conn, t.texts.of(cat, c.Key.Relation), v.RowID); err != nil {
+	if v.Values, err = rowOf(now.Conn, s.texts.of(cat, c.Key.Relation), v.RowID); err != nil {
 		return v, false, now.Err(err)
 	}
-	was, err := t.asFound(c, cat)
+	was, err := s.asFound(c, cat)
 	if c.own { // the query knows it by its first number
 		v.RowID = c.Key.Row
 	}
