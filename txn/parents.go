@@ -69,7 +69,7 @@ func (t *Transaction) lockParents(ctx context.Context, constraint uint32, keys [
 		case !stale:
 			return nil
 		}
-		if err := t.rebase(ctx); err != nil {
+		if err := t.advance(ctx); err != nil {
 			return err
 		}
 	}
