@@ -81,6 +81,13 @@ func (c *Client) followNeeds(ctx context.Context) error {
 	if err != nil || l.Followed() == cat.Replicated() {
 		return err
 	}
+	if slices.ContainsFunc(l.Needs(), cat.Lacks) { // The session itself may have made the object, and this node may not have it yet.
+		if err := c.node.Log.WaitApplied(ctx, c.index); err != nil {
+			return err
+		} else if cat, err = c.Catalog(ctx); err != nil {
+			return err
+		}
+	}
 	var failure error // of planning. It is reported once, so that the client can still drop its tables.
 	change := func(st *plan.Statement, in *catalog.Catalog) error {
 		if st == nil {

@@ -31,7 +31,7 @@ func (l *Local) Follow(later *Catalog) {
 }
 
 // Lacks tells whether the catalog does not have an object that a local relation may need.
-func (c *Catalog) Lacks(n Named) bool { return c.VersionOf(n.OID) == 0 }
+func (c *Catalog) Lacks(n Named) bool { return !c.exists(n.Class, n.OID) && c.extensions[n.OID] == nil }
 
 // DroppedNeeds returns those of the objects that the Edit drops which a local relation of another session may need.
 func (e *Edit) DroppedNeeds() (dropped []Named) {
