@@ -4,7 +4,7 @@ CREATE TABLE unread_child (a int, code text REFERENCES unread_parent (code) ON U
 INSERT INTO unread_parent SELECT i, 'c' || i, 0, repeat(i::text, 3000) FROM generate_series(1, 3) i;
 INSERT INTO unread_child VALUES (1, 'c1', 'x'), (2, 'c2', 'x');
 UPDATE unread_parent SET n = n + 1;
-UPDATE unread_parent SET n = n WHERE id = 1 RETURNING code, n;
+UPDATE unread_parent SET n = n WHERE id = 3 RETURNING code, n;
 UPDATE unread_parent SET n = 7 WHERE code = 'c2';
 UPDATE unread_parent SET code = code || 'x' WHERE n = 1 RETURNING id;
 UPDATE unread_parent SET id = id + 10 WHERE n = 1 RETURNING length(doc);
