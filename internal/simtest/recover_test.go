@@ -58,7 +58,7 @@ func TestLostMajority(t *testing.T) {
 			}
 			defer conn.Close(context.Background())
 			clients = append(clients, &session{conn, t})
-			clients[len(clients)-1].must("CREATE TEMP VIEW scratch AS SELECT FROM t; SELECT pg_advisory_lock(1)")
+			clients[len(clients)-1].must("CREATE TYPE pair AS (a int); CREATE TEMP TABLE scratch (p pair); SELECT pg_advisory_lock(1)")
 		}
 		time.Sleep(time.Second)
 		c.crash(behind)
