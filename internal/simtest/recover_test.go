@@ -60,7 +60,7 @@ func TestLostMajority(t *testing.T) {
 			clients = append(clients, &session{conn, t})
 			clients[len(clients)-1].must("CREATE TYPE pair AS (a int); CREATE TEMP TABLE scratch (p pair); SELECT pg_advisory_lock(1)")
 		}
-		time.Sleep(time.Second)
+		time.Sleep(1337 * time.Millisecond) // Periodic entries come near whole seconds, and the news of their commits some milliseconds later.
 		c.crash(behind)
 		c.survey(behind, "The cluster has a leader")
 
