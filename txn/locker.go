@@ -201,8 +201,12 @@ func (k *locking) tableOf(row rowlocks.Row) *tableOfRows {
 
 // isShared tells whether other transactions see a row of a view.
 func (k *locking) isShared(in overlay.View, row rowlocks.Row) bool {
-	table := k.tableOf(row)
-	return table.shared && !in.Numbers(row.Key.Relation, row.Key.Row) && !(rowlocks.Scope{Holder: k.tx.locks}).Inserted(table.relation, row.Key.Row)
+	return k.tableOf(row).shared && !k.isNew(in, row)
+}
+
+// isNew tells whether the transaction has inserted a row of a view itself.
+func (k *locking) isNew(in overlay.View, row rowlocks.Row) bool {
+	return in.Numbers(row.Key.Relation, row.Key.Row) || (rowlocks.Scope{Holder: k.tx.locks}).Inserted(k.tableOf(row).relation, row.Key.Row)
 }
 
 // follow finds the rows in the workspace that the transaction stands on, and gives up the locks of the places that they have left.

@@ -6,6 +6,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/effect"
 	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
 	"polyreme/txn/script"
 )
@@ -64,7 +65,7 @@ func (k *locking) renew(rows []int, from *sqlfsm.Reader) (sqlfsm.Renewal, error)
 }
 
 // rowsOfOthers returns the numbers of those rows in a range of which others may have a newer version. The transaction's
-// workspace has the last word about the rows that it has changed or inherited.
+// workspace has the last word about the rows that it has changed or inherited. In a table that it has to itself by now, others may have written before.
 func (k *locking) rowsOfOthers(from, to int) (rows []int) {
 	t := k.tx
 	for i := from; i < to; i++ {
@@ -74,7 +75,7 @@ func (k *locking) rowsOfOthers(from, to int) (rows []int) {
 			key = now.Key
 		}
 		inherited := slices.ContainsFunc(t.hot.unconfirmed, func(from *script.Inheritance) bool { return from.Row == key })
-		if k.isShared(k.found, k.rows[i]) && !inherited && !t.changed.Has(sqlfsm.RowID{Relation: key.Relation, Row: key.Row}) {
+		if plans.Lockable(k.tableOf(k.rows[i]).relation) && !k.isNew(k.found, k.rows[i]) && !inherited && !t.changed.Has(sqlfsm.RowID{Relation: key.Relation, Row: key.Row}) {
 			rows = append(rows, i)
 		}
 	}
