@@ -375,7 +375,7 @@ func (c *Conn) MemoryUsed() int64 {
 
 // PagesUsed tells how many pages were found in the cache, and read, since it was called last.
 func (c *Conn) PagesUsed() (hit, read int64) {
-	counts := &at[lib.TPager](at[lib.TBtShared](at[lib.TBtree](at[lib.TDb](at[lib.Tsqlite3](c.db).FaDb).FpBt).FpBt).FpPager).FaStat
+	counts := &mainPager(c).FaStat
 	hit, read = int64(counts[lib.PAGER_STAT_HIT]), int64(counts[lib.PAGER_STAT_MISS])
 	counts[lib.PAGER_STAT_HIT], counts[lib.PAGER_STAT_MISS] = 0, 0
 	return hit, read

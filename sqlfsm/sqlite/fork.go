@@ -40,7 +40,7 @@ func (o *Overlay) Inherit(parent *Overlay) error {
 	o.limit = max(o.limit-int64(len(o.inherited))*PageSize, o.limit/4)
 
 	// The first page is always in the cache. As a changed page it also keeps SQLite from reading long values straight from its file.
-	own, other := sharedTree(c), sharedTree(from)
+	own, other := at[lib.TBtShared](c.sharedTree()), at[lib.TBtShared](from.sharedTree())
 	first := at[lib.TMemPage](own.FpPage1)
 	if rc := writePage(c.tls, first.FpDbPage); rc != lib.SQLITE_OK {
 		return c.fail(rc)
@@ -80,6 +80,3 @@ func dirtyPages(pager *lib.TPager) func(yield func(*lib.TPgHdr) bool) {
 		}
 	}
 }
-
-// sharedTree returns what SQLite has of the file of the main database.
-func sharedTree(c *Conn) *lib.TBtShared { return at[lib.TBtShared](at[lib.TBtree](c.tree()).FpBt) }

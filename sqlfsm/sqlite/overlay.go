@@ -148,7 +148,7 @@ func mainWAL(c *Conn) *lib.TWal {
 func walAddress(c *Conn) uintptr { return mainPager(c).FpWal }
 
 // mainPager returns the pager of the main database.
-func mainPager(c *Conn) *lib.TPager { return at[lib.TPager](sharedTree(c).FpPager) }
+func mainPager(c *Conn) *lib.TPager { return at[lib.TPager](at[lib.TBtShared](c.sharedTree()).FpPager) }
 
 // guard replaces the methods of the connection's two files.
 func (o *Overlay) guard(wal *lib.TWal) {

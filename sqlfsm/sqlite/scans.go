@@ -106,7 +106,7 @@ func (s *Stmt) register(n int32) *int64 { return at[int64](s.registerAt(n)) }
 func (s *Stmt) registerAt(n int32) uintptr { return at[lib.TVdbe](s.p).FaMem + uintptr(n)*cellSize }
 
 func (c *Conn) pageCounts() [2]uint32 {
-	counts := &at[lib.TPager](at[lib.TBtShared](c.sharedTree()).FpPager).FaStat
+	counts := &mainPager(c).FaStat
 	return [2]uint32{counts[lib.PAGER_STAT_HIT], counts[lib.PAGER_STAT_MISS]}
 }
 
