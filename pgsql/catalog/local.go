@@ -207,8 +207,8 @@ func (e *Edit) nextLocal(schema *Schema) *Local {
 		schema.Version = localVersions // The log may never reach the version that the Edit has given it.
 	}
 	maps.DeleteFunc(e.relations, func(oid uint32, _ *Relation) bool { return !e.isLocal(oid) })
-	for oid := range was.relations { // in any order: each for itself
-		if e.authorityVersion != 0 { // Plans learn of other privileges and policies from the versions of their relations.
+	if e.authorityVersion != 0 { // Plans learn of other privileges and policies from the versions of their relations.
+		for oid := range was.relations { // in any order: each for itself
 			e.Relation(oid)
 		}
 	}

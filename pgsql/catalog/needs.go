@@ -153,8 +153,9 @@ func (n *needList) function(oid uint32) {
 }
 
 func (n *needList) operator(oid uint32) {
-	if n.entity(oid); builtin.OperatorByOID(types.OID(oid)) != nil {
-		n.extension(n.cat.Extension(builtin.OperatorByOID(types.OID(oid)).Extension))
+	n.entity(oid)
+	if builtIn := builtin.OperatorByOID(types.OID(oid)); builtIn != nil {
+		n.extension(n.cat.Extension(builtIn.Extension))
 	}
 }
 
