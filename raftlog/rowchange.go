@@ -22,9 +22,11 @@ type RowChange struct {
 	// inserted into a table which numbers them, since they may get other numbers at its place in the log.
 	FromLast bool
 	// Moves tells that the rows are deleted, or inserted again in the same order, because an UPDATE has given them other keys.
-	Moves    bool
-	Hash     RowHash
-	Old, New []string // the physical names of columns
+	Moves bool
+	// ForUpdate tells that the rows of an Update were locked FOR UPDATE. FOR KEY SHARE takes that for a change of their keys.
+	ForUpdate bool
+	Hash      RowHash
+	Old, New  []string // the physical names of columns
 }
 
 // RowAction is what happens to a row.
@@ -92,6 +94,14 @@ func (c *RowChange) operation() Operation {
 	return op
 }
 
+// ForUpdate is RowChange.ForUpdate, and false for an operation that has no RowChange.
+func (o *Operation) ForUpdate() bool { return o.Change != nil && o.Change.ForUpdate }
+
+// Continues tells whether an OpChangeRow does the same to its rows as an earlier one, so that the two can be joined.
+func (o *Operation) Continues(earlier *Operation) bool {
+	return o.SQL == earlier.SQL && o.Moves == earlier.Moves && o.ForUpdate() == earlier.ForUpdate()
+}
+
 // RowChanges makes the statement of each RowChange once. It serves one goroutine. The zero value is ready.
 type RowChanges struct {
 	known   map[string]*Operation // by the encoding of the change
@@ -132,6 +142,7 @@ func (m *RowChanges) decode(encoded []byte) (*Operation, error) {
 	if c.FromLast, c.Moves = flags&changeFromLast != 0, flags&changeMoves != 0; c.Action > Delete || c.Hash > RowSHA || flags >= changeFlagsEnd {
 		r.fail("row change")
 	}
+	c.ForUpdate = flags&changeForUpdate != 0
 	c.Old = r.columns()
 	c.New = r.columns()
 	if err := r.end("row change"); err != nil {
@@ -143,12 +154,13 @@ func (m *RowChanges) decode(encoded []byte) (*Operation, error) {
 const (
 	changeFromLast = 1 << iota
 	changeMoves
+	changeForUpdate
 	changeFlagsEnd
 )
 
 func (c *RowChange) append(dst []byte) []byte {
 	dst = binary.AppendUvarint(dst, uint64(c.Relation))
-	dst = append(dst, byte(c.Action), byte(c.Hash), byte(bitIf(c.FromLast, changeFromLast)|bitIf(c.Moves, changeMoves)))
+	dst = append(dst, byte(c.Action), byte(c.Hash), byte(bitIf(c.FromLast, changeFromLast)|bitIf(c.Moves, changeMoves)|bitIf(c.ForUpdate, changeForUpdate)))
 	return appendColumns(appendColumns(dst, c.Old), c.New)
 }
 

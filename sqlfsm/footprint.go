@@ -31,6 +31,7 @@ const listedSetsMax = 64
 func (f *footprint) watch(conn *sqlite.Conn, stmt *sqlite.Stmt, op *raftlog.Operation) {
 	leaves := op.Kind == raftlog.OpChangeRow && (op.Verb == 0 || op.Moves)
 	f.others, f.inHalves, f.fills = conn.ChangeHook(), op.Moves, op.Sequences && op.Kind == raftlog.OpExec
+	f.updates = updateKind(op)
 	f.lists = f.others == nil && (op.Sets <= listedSetsMax && op.Verb != 0 || leaves)
 	if f.hooked = f.trace.follows(op, stmt) || f.lists; f.hooked {
 		conn.SetChangeHook(f.hook)

@@ -23,6 +23,29 @@ type move struct {
 	relation uint32
 	arrives  bool
 	stays    bool // it does neither: it was updated
+	kind     ChangeKind
+}
+
+// ChangeKind is what an entry has done to a row.
+type ChangeKind uint8
+
+// The kinds.
+const (
+	Updated          ChangeKind = iota // The entry does not say under which lock.
+	UpdatedNoKey                       // The row was locked FOR NO KEY UPDATE.
+	UpdatedForUpdate                   // The row was locked FOR UPDATE.
+	Deleted
+)
+
+// updateKind returns the kind of the updates that an operation makes in place.
+func updateKind(op *raftlog.Operation) ChangeKind {
+	switch {
+	case op.Change == nil:
+		return Updated
+	case op.Change.ForUpdate:
+		return UpdatedForUpdate
+	}
+	return UpdatedNoKey
 }
 
 // movesMax is how many a node remembers at least.
@@ -31,9 +54,10 @@ const movesMax = 1 << 15
 // moveLog has the moves of the group that is being applied.
 type moveLog struct {
 	moves        []move
-	left, landed uint64 // the last tickets that were given to either end
-	inHalves     bool   // the operation deletes or inserts rows that only move (raftlog.Operation.Moves)
-	fills        bool   // it belongs to DDL: a row that gets its value in a new column does not count as updated
+	left, landed uint64     // the last tickets that were given to either end
+	inHalves     bool       // the operation deletes or inserts rows that only move (raftlog.Operation.Moves)
+	updates      ChangeKind // its updateKind
+	fills        bool       // it belongs to DDL: a row that gets its value in a new column does not count as updated
 }
 
 // note takes down the change of a row of a user's table.
@@ -41,9 +65,9 @@ func (l *moveLog) note(relation uint32, c *sqlite.Change) {
 	moves := l.inHalves || c.Op == sqlite.Update && c.OldRowID != c.NewRowID
 	switch {
 	case !moves && c.Op == sqlite.Delete:
-		l.moves = append(l.moves, move{relation: relation, row: c.OldRowID})
+		l.moves = append(l.moves, move{relation: relation, row: c.OldRowID, kind: Deleted})
 	case !moves && c.Op == sqlite.Update && !l.fills:
-		l.moves = append(l.moves, move{relation: relation, row: c.OldRowID, stays: true})
+		l.moves = append(l.moves, move{relation: relation, row: c.OldRowID, stays: true, kind: l.updates})
 	case moves && c.Op != sqlite.Insert:
 		l.left++
 		l.moves = append(l.moves, move{relation: relation, row: c.OldRowID, ticket: l.left})
@@ -106,13 +130,13 @@ func (r *recentChanges) movesAfter(index raftlog.Index) []move {
 }
 
 // Changes gives take the rows that the node remembers to have been updated or deleted after a state, with the entry that did it.
-func (s *Store) Changes(index raftlog.Index, take func(row RowID, by raftlog.Index, deleted bool)) {
+func (s *Store) Changes(index raftlog.Index, take func(row RowID, by raftlog.Index, kind ChangeKind)) {
 	r := &s.recent
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	for _, m := range r.movesAfter(index) {
 		if !m.arrives {
-			take(RowID{m.relation, m.row}, m.index, !m.stays && m.ticket == 0)
+			take(RowID{m.relation, m.row}, m.index, m.kind)
 		}
 	}
 }

@@ -76,6 +76,7 @@ type ChangedRow struct {
 	Before, After int64 // its rowid
 	Found, Stays  bool
 	Own           bool      // it was found, but the transaction had inserted it, and its table numbers its rows
+	ForUpdate     bool      // the transaction sets it, for raftlog.RowChange.ForUpdate
 	Differs       ColumnSet // columns that have another value than before; all of a new row
 
 	digest     int64     // of what was found
@@ -278,8 +279,15 @@ func (w *rowWriter) write() error {
 			gone = append(gone, row)
 		}
 	}
-	if err := w.update(changed, false); err != nil {
-		return err
+	for len(changed) > 0 {
+		n := 1
+		for n < len(changed) && changed[n].ForUpdate == changed[0].ForUpdate {
+			n++
+		}
+		if err := w.update(changed[:n], false); err != nil {
+			return err
+		}
+		changed = changed[n:]
 	}
 	w.delete(gone, false)
 	w.delete(moved, false)
@@ -375,7 +383,7 @@ func (w *rowWriter) update(rows []ChangedRow, own bool) error {
 			params = append(params, row[n].Clone()) // The operation must not keep the other columns in memory.
 		}
 	}
-	w.add(raftlog.RowChange{Action: raftlog.Update, FromLast: own, New: assigned}, len(rows), params)
+	w.add(raftlog.RowChange{Action: raftlog.Update, FromLast: own, ForUpdate: rows[0].ForUpdate, New: assigned}, len(rows), params)
 	return nil
 }
 

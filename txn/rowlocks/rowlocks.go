@@ -170,6 +170,7 @@ func (f *Finder) found(c *changing, row *sqlfsm.ChangedRow) {
 	}
 	if !row.Own && !f.Inserted(c.relation, row.Before) {
 		f.Items = append(f.Items, locks.OnRow(c.Relation, row.Before, mode))
+		row.ForUpdate = mode == locks.ForUpdate || f.Holder != nil && f.Holder.Has(locks.OnRow(c.Relation, row.Before, locks.ForUpdate))
 		rekeyed := row.Stays && slices.ContainsFunc(c.keys, func(k key) bool { return row.Differs&k.columns != 0 })
 		switch changed := locks.OnRow(c.Relation, row.Before, locks.Changed); {
 		case len(c.keys) == 0 && !c.claims:

@@ -80,8 +80,8 @@ func storedRow(conn *sqlite.Conn, table string, rowid int64) (map[string]types.V
 }
 
 // Since tells what others are known to have done after a state to the rows that some locks keep from changing: whether they have
-// updated one, and which they have deleted. For FOR KEY SHARE only an update by the entry forUpdate counts
-// (locks.Grant.ForUpdate): PostgreSQL takes one under that lock for a change of the key.
+// updated one, and which they have deleted. For FOR KEY SHARE only an update under FOR UPDATE counts, which PostgreSQL
+// takes for a change of the key. Where an entry does not name its lock, forUpdate decides (locks.Grant.ForUpdate).
 func Since(store *sqlfsm.Store, index raftlog.Index, items []locks.Item, forUpdate raftlog.Index) (updated bool, deleted []locks.Item) {
 	kept := make(map[locks.Key]locks.Mode, len(items))
 	for _, it := range items {
@@ -92,10 +92,10 @@ func Since(store *sqlfsm.Store, index raftlog.Index, items []locks.Item, forUpda
 	if len(kept) == 0 {
 		return false, nil
 	}
-	store.Changes(index, func(row sqlfsm.RowID, by raftlog.Index, gone bool) {
+	store.Changes(index, func(row sqlfsm.RowID, by raftlog.Index, kind sqlfsm.ChangeKind) {
 		switch mode, locked := kept[keyOf(row.Relation, row.Row)]; {
-		case !locked || mode == locks.ForKeyShare && by != forUpdate:
-		case gone:
+		case !locked || mode == locks.ForKeyShare && (kind == sqlfsm.UpdatedNoKey || kind == sqlfsm.Updated && by != forUpdate):
+		case kind == sqlfsm.Deleted:
 			deleted = append(deleted, locks.OnRow(row.Relation, row.Row, mode))
 		default:
 			updated = true

@@ -224,7 +224,7 @@ func (w *writer) add(op raftlog.Operation) {
 	switch at, ok := w.last[op.Table]; {
 	case op.Kind != raftlog.OpChangeRow:
 		clear(w.last)
-	case ok && w.operations[at].SQL == op.SQL && w.operations[at].Moves == op.Moves && (!w.inOrder || at == len(w.operations)-1):
+	case ok && op.Continues(&w.operations[at]) && (!w.inOrder || at == len(w.operations)-1):
 		w.operations[at].Params = append(w.operations[at].Params, op.Params...)
 		w.operations[at].Sets += op.Sets
 		return
