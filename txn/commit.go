@@ -69,6 +69,8 @@ func (t *Transaction) beforeCommit(ctx context.Context) (err error) {
 
 // commitScript commits a transaction whose client has been shown the results of all statements.
 func (t *Transaction) commitScript(ctx context.Context) error {
+	t.duties.due = true
+	defer func() { t.duties.due = false }() // Held writes may run once more.
 	if !t.script.Writes() {
 		if t.xact == 0 {
 			return nil

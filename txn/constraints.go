@@ -60,10 +60,10 @@ func (t *Transaction) SetConstraints(ctx context.Context, p *Portal, some []uint
 		named[oid] = deferred
 	}
 	if c.named = named; !deferred {
-		if err := t.checkImmediate(ctx); err != nil {
+		if err := t.fireDeferred(ctx, t.Deferred); err != nil {
 			return err
 		}
-		return t.fireDeferred(ctx, t.Deferred)
+		return t.checkImmediate(ctx)
 	}
 	if !t.stands() {
 		if err := t.freshen(ctx); err != nil {
@@ -91,7 +91,10 @@ func (t *Transaction) checkImmediate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return t.checkForeignKeys(ctx, t.deferredKeys(cat))
+	if err := t.checkForeignKeys(ctx, t.deferredKeys(cat)); err != nil || !t.oneSnapshot() || !t.duties.unchecked {
+		return err
+	}
+	return t.tryNewestState(ctx, 0)
 }
 
 // Violates tells whether the transaction has left rows that violate a deferred foreign key.

@@ -33,6 +33,9 @@ type duties struct {
 	list    []duty
 	events  *spill.Spool // nil before the first
 	firing  bool         // some of them are being fulfilled
+	due     bool         // COMMIT has fulfilled all of them, and no constraint is deferred any more
+	// unchecked tells that a deferred foreign key was not checked when the script ran on a newer state.
+	unchecked bool
 }
 
 type duty struct {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -148,21 +149,30 @@ func (r *replayer) run(ctx context.Context, st *script.Step) error {
 		return err
 	}
 	if st.Form == script.Rows && !st.Open { // others may have given a row children, or taken its parent
-		if err := t.space.CheckConstraints(r.defers); err != nil {
+		if err := t.space.CheckConstraints(func(constraint uint32) bool { return r.defers(st, constraint) }); err != nil {
 			return t.inTheWay(st, err)
 		}
 	}
 	return r.operations(ctx, st, allOf(st.Sequences))
 }
 
-// defers tells whether a foreign key has checks that are yet to come. Others may have taken its parents until then.
-func (r *replayer) defers(constraint uint32) bool {
-	for duty := range r.tx.duties.numbers {
-		if k := duty.Constraint; duty == (Duty{Constraint: k}) && k.OID == constraint {
-			return r.tx.constraints.pending.count > 0 && r.tx.Deferred(k) || r.tx.duties.firing
-		}
+// defers tells whether the check of a foreign key for the rows of a step is yet to come. Until then others may take their parents, or
+// give them children.
+func (r *replayer) defers(st *script.Step, constraint uint32) bool {
+	d := &r.tx.duties
+	_, k := st.Catalog.ConstraintByOID(constraint)
+	if k == nil || d.due || !r.tx.Deferred(k) && !(d.firing && k.Deferrable) || r.tx.oneSnapshot() && actsAtOnce(st, k) {
+		return false
 	}
-	return false
+	d.unchecked = true
+	return true
+}
+
+// actsAtOnce tells whether a step takes keys away for which a foreign key has an action. Only NO ACTION can be deferred.
+func actsAtOnce(st *script.Step, k *catalog.Constraint) bool {
+	const noAction = 'a'
+	p := st.Plan
+	return slices.Contains(st.Tables, k.RefRelation) && (p.Effects.Has(effect.Deletes) && k.OnDelete != noAction || p.Rekeys && k.OnUpdate != noAction)
 }
 
 // spilled runs the operations that a step has in a file.

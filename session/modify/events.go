@@ -79,7 +79,7 @@ func (r *run) noteDangling(events ...event) (err error) {
 		return nil
 	}
 	for i := 0; err == nil && i < len(events); i++ {
-		if e := events[i]; !isFollowed(e.RowChange) && slices.ContainsFunc(e.Keys, func(k plan.Reference) bool { return r.checksNow(&k) }) {
+		if e := events[i]; !isFollowed(e.RowChange) && len(e.Keys) > 0 {
 			err = r.add(r.events, e)
 		}
 	}

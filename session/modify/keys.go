@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
+	"polyreme/txn"
 )
 
 // key returns the row whose key a foreign key has to follow or to check, nil where the event
@@ -164,8 +165,27 @@ func (r *run) check(k *plan.Reference, e event, asserted *assertions) error {
 		if err := r.checkKey(k, e); err != nil {
 			return cmp.Or(r.assert(*asserted), err) // the checks that have gathered come before this one
 		}
+	case r.tx.Dangles():
+		return r.checkLater(k, e)
 	}
 	return nil
+}
+
+// checkLater has a deferred foreign key checked for an event, in its turn among the deferred triggers. Where the transaction has
+// altered the tables by then, the check of all keys at COMMIT is left.
+func (r *run) checkLater(k *plan.Reference, e event) error {
+	return r.leave(txn.Duty{Constraint: k.Constraint, Query: k.Dangles}, e, func(ctx context.Context, events []event) error {
+		cat, err := r.tx.Catalog(ctx)
+		if err != nil || !r.tx.Dangles() || r.plan.Keep(cat) == nil {
+			return err
+		}
+		later := &run{Modify: r.Modify, ctx: ctx, tx: r.tx, plan: r.plan}
+		defer later.close()
+		for i := 0; err == nil && i < len(events); i++ {
+			err = later.checkKey(k, events[i])
+		}
+		return err
+	})
 }
 
 // checkKey fails if the key of an event is referred to, and is not there.
