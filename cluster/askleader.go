@@ -20,10 +20,7 @@ type asker struct {
 	ctx    context.Context // ends when the leader is another one
 }
 
-const (
-	questionBytesMin = 8
-	readIndexBytes   = 16
-)
+const questionBytesMin = 8
 
 // asker returns the asker for the leader of v.
 func (q *reads) asker(v leaderView) *asker {
@@ -80,15 +77,14 @@ func (a *asker) dial(now *round, question []byte) {
 }
 
 func (a *asker) take(now *round, f frame) {
-	switch {
+	switch c, ok := decodeCommitted(f); {
 	case f.kind == frameError:
 		a.finish(now, 0, decodeFault(f.payload))
-	case f.kind != frameReply || len(f.payload) != readIndexBytes:
+	case !ok:
 		a.finish(now, 0, errConnection)
 	default:
-		index := binary.LittleEndian.Uint64(f.payload)
-		a.node.commits.hearsay.hear(index, binary.LittleEndian.Uint64(f.payload[8:]))
-		a.finish(now, raftlog.Index(index), nil)
+		a.node.commits.hearsay.hear(c.index, c.term)
+		a.finish(now, raftlog.Index(c.index), nil)
 	}
 }
 
@@ -147,11 +143,7 @@ func (q *reads) serve(ctx context.Context, question []byte) ([]byte, error) {
 }
 
 // reply says what the reader's state must have, and our term, in which the log
-// was committed so far:
-//
-//	index  uint64, little endian
-//	term   uint64
+// was committed so far.
 func (q *reads) reply(index raftlog.Index) []byte {
-	reply := binary.LittleEndian.AppendUint64(make([]byte, 0, readIndexBytes), uint64(index))
-	return binary.LittleEndian.AppendUint64(reply, q.node.leadership.ready.Load())
+	return committed{uint64(index), q.node.leadership.ready.Load()}.encode()
 }

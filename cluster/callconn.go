@@ -33,6 +33,7 @@ type callConn struct {
 	now   *nowWriter // nil where conn is not a socket; used by who writes
 	group *group
 	serve func(f frame) // called by the reader for each call; must not block
+	news  commitNews
 
 	mu      sync.Mutex // guards all below; not held while writing
 	out     []byte     // frames not yet written
@@ -41,10 +42,18 @@ type callConn struct {
 	waiting map[uint64]waitingCall
 	nextID  uint64
 	err     error
+	told    uint64 // the last index that has gone with a reply
 
 	closed chan struct{} // closed once err is set
 	origin time.Time     // before anything was asked on the connection
 	read   atomic.Int64  // how long after origin the last frame was read
+}
+
+// commitNews has the replies of a leader bring its commit index along. So a follower need not ask for that when a grant of
+// locks names an entry. The zero value neither tells nor hears.
+type commitNews struct {
+	latest func() committed
+	hear   func(committed)
 }
 
 func newCallConn(c net.Conn, g *group, serve func(frame)) *callConn {
@@ -105,7 +114,20 @@ func (c *callConn) reply(f frame, payload []byte, err error) {
 		c.send(frameError, f.method, f.id, encodeFault(err))
 		return
 	}
+	if c.news.latest != nil && f.method >= MethodUserMin {
+		c.queueNews(c.news.latest())
+	}
 	c.send(frameReply, f.method, f.id, payload)
+}
+
+// queueNews has the next write say how far the log is committed, unless the peer has been told.
+func (c *callConn) queueNews(latest committed) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if latest.index > c.told {
+		c.told = latest.index
+		_ = c.queueLocked(frameReply, 0, 0, latest.encode()) // The reply that follows meets the same error.
+	}
 }
 
 func (c *callConn) queueLocked(kind frameType, method uint8, id uint64, payload []byte) error {
@@ -298,6 +320,10 @@ func (c *callConn) readLoop() {
 				return
 			}
 			c.serve(f)
+			continue
+		}
+		if latest, ok := decodeCommitted(f); ok && f.id == 0 && c.news.hear != nil {
+			c.news.hear(latest)
 			continue
 		}
 		c.mu.Lock()

@@ -42,6 +42,7 @@ type calls struct {
 	to       *peers
 	group    *group
 	later    [MethodUserMin]laterHandler // written before the listener starts
+	news     commitNews                  // the same
 	now      [256]atomic.Pointer[NowHandler]
 	handlers [256]atomic.Pointer[Handler]
 
@@ -108,6 +109,7 @@ func (s *calls) serveConn(c net.Conn) {
 
 // run starts the goroutines of a connection and ends it when the node closes.
 func (s *calls) run(cc *callConn) {
+	cc.news = s.news
 	ok := s.group.start(func(context.Context) { cc.readLoop() }) &&
 		s.group.start(func(ctx context.Context) {
 			select {

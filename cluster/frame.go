@@ -22,6 +22,9 @@ import (
 //
 // The payload of an error frame is one byte of fault, then an encoded
 // pgerr.Error (raftlog.AppendError).
+//
+// No call has the id 0. A reply with that id goes before another reply of the leader, and says how far the log is committed: an index
+// and its term, each a uint64. Release 0.2.0 passes over it.
 const (
 	frameHeaderBytes = 4 + 1 + 1 + 8
 	// PayloadBytesMax bounds the payload of one call or reply.

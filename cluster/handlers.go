@@ -35,6 +35,7 @@ const (
 
 func (n *Node) registerCalls() {
 	n.calls.later[methodPropose] = n.servePropose
+	n.calls.news = commitNews{latest: n.commits.news.latest, hear: n.commits.hearsay.overhear}
 	n.calls.handle(methodReadIndex, n.reads.serve)
 	n.calls.handleNow(methodReadIndex, n.reads.answer)
 	n.calls.handleNow(methodTerm, n.serveTerm)

@@ -2,10 +2,13 @@ package cluster
 
 import (
 	"context"
+	"encoding/binary"
 	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"polyreme/raftlog"
 )
 
 // hearsay is what a follower knows to be committed before raft does: the leader's answers say
@@ -28,6 +31,20 @@ const (
 // committed says that the log is committed up to an entry.
 type committed struct{ index, term uint64 }
 
+// committedBytes is the size of its encoding: the index and the term, little endian.
+const committedBytes = 16
+
+func (c committed) encode() []byte {
+	return binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(make([]byte, 0, committedBytes), c.index), c.term)
+}
+
+func decodeCommitted(f frame) (c committed, ok bool) {
+	if f.kind != frameReply || len(f.payload) != committedBytes {
+		return c, false
+	}
+	return committed{binary.LittleEndian.Uint64(f.payload), binary.LittleEndian.Uint64(f.payload[8:])}, true
+}
+
 // hear notes what an answer said, and lets raft know. It does not wait. What the leader
 // has answered is published.
 func (h *hearsay) hear(index, term uint64) {
@@ -36,6 +53,21 @@ func (h *hearsay) hear(index, term uint64) {
 		h.note(index, term)
 		h.pass()
 	}
+}
+
+// overhear notes what has come with the reply to any call. raft learns of it when somebody waits, or with the next append.
+func (h *hearsay) overhear(c committed) {
+	h.node.commits.published.upTo(c.index)
+	h.note(c.index, c.term)
+}
+
+// KnowsCommitted tells whether this node will apply the log up to an index without further news from the leader.
+func (n *Node) KnowsCommitted(index raftlog.Index) bool {
+	known := n.raft().CommitIndex()
+	if c := n.commits.hearsay.newest.Load(); c != nil {
+		known = max(known, c.index)
+	}
+	return uint64(index) <= min(known, n.commits.published.index.Load())
 }
 
 func (h *hearsay) note(index, term uint64) {

@@ -138,3 +138,18 @@ func (w *news) knows(id raft.ServerID) uint64 {
 	defer w.mu.Unlock()
 	return w.told[id]
 }
+
+// latest returns how far the log is committed and published, or zero unless this node leads. A leader that is ready has committed an
+// entry of its term, so all later ones are of that term too.
+func (w *news) latest() committed {
+	n := w.node
+	term := n.leadership.ready.Load()
+	if term == 0 {
+		return committed{}
+	}
+	index := min(n.commits.published.index.Load(), n.raft().CommitIndex())
+	if !n.leadsIn(term) {
+		return committed{}
+	}
+	return committed{index, term}
+}

@@ -108,6 +108,8 @@ func (a alone) ReadIndexWithin(ctx context.Context, stale time.Duration) (raftlo
 	return a.ReadIndex(ctx)
 }
 
+func (alone) KnowsCommitted(raftlog.Index) bool { return true }
+
 func (a alone) WaitApplied(ctx context.Context, index raftlog.Index) error {
 	return a.standby.store.WaitApplied(ctx, index)
 }

@@ -45,6 +45,8 @@ type Log interface {
 	// ReadIndexWithin returns an index such that data applied up to it is at most
 	// stale old.
 	ReadIndexWithin(ctx context.Context, stale time.Duration) (raftlog.Index, error)
+	// KnowsCommitted tells whether this node will apply the log up to an index without asking the leader.
+	KnowsCommitted(index raftlog.Index) bool
 	// WaitApplied returns when the store has applied the log up to an index that this
 	// node was told of, or with an error when the log does not come any more.
 	WaitApplied(ctx context.Context, index raftlog.Index) error

@@ -185,8 +185,10 @@ func (c *Client) reachIndex(ctx context.Context, index raftlog.Index) error {
 	if c.node.Store.AppliedIndex() >= index {
 		return nil
 	}
-	if _, err := c.node.Log.ReadIndex(ctx); err != nil {
-		return err
+	if !c.node.Log.KnowsCommitted(index) {
+		if _, err := c.node.Log.ReadIndex(ctx); err != nil {
+			return err
+		}
 	}
 	return c.node.Log.WaitApplied(ctx, index)
 }

@@ -153,6 +153,9 @@ func (n *Node) ReadIndexWithin(context.Context, time.Duration) (raftlog.Index, e
 	return n.Store.AppliedIndex(), nil
 }
 
+// KnowsCommitted implements txn.Log: each node gets all entries unasked.
+func (*Node) KnowsCommitted(raftlog.Index) bool { return true }
+
 // WaitApplied implements txn.Log.
 func (n *Node) WaitApplied(ctx context.Context, index raftlog.Index) error {
 	return n.Store.WaitApplied(ctx, index)
