@@ -27,10 +27,20 @@ type grantor struct {
 	turn chan struct{} // capacity 1: full while the lease is renewed or suspended; guards last
 	last promise
 
-	mu        sync.Mutex // guards all below
-	announced uint64
-	holders   map[string]time.Time // until when
-	barred    map[string]time.Time
+	mu            sync.Mutex // guards all below
+	announced     uint64
+	holders       leases
+	schemaHolders leases // of leases that cover only the schema
+	barred        map[string]time.Time
+}
+
+// leases has the end of each node's lease.
+type leases map[string]time.Time
+
+func (l leases) extend(id string, until time.Time) {
+	if until.After(l[id]) {
+		l[id] = until
+	}
 }
 
 // renew has the leader's lease outlast one that is granted now. An only voter has none: it elects itself at once.
@@ -88,7 +98,16 @@ func impatient(ctx context.Context, limit time.Duration) (context.Context, func(
 
 // serve grants a lease, which may be of no length.
 func (g *grantor) serve(ctx context.Context, question []byte) ([]byte, error) {
-	n, id := g.node, string(question)
+	return g.grant(ctx, string(question), g.holders)
+}
+
+// serveSchema grants a lease that covers only the schema.
+func (g *grantor) serveSchema(ctx context.Context, question []byte) ([]byte, error) {
+	return g.grant(ctx, string(question), g.schemaHolders)
+}
+
+func (g *grantor) grant(ctx context.Context, id string, among leases) ([]byte, error) {
+	n := g.node
 	if _, member := n.suffrage(id); !member {
 		return nil, errNotMember
 	}
@@ -99,28 +118,33 @@ func (g *grantor) serve(ctx context.Context, question []byte) ([]byte, error) {
 	if !now.Before(g.barred[id]) {
 		answer.Length = min(n.cfg.Timing.Lease, g.left(now))
 	}
-	if until := now.Add(answer.Length); until.After(g.holders[id]) {
-		g.holders[id] = until
-	}
+	among.extend(id, now.Add(answer.Length))
 	return binary.Append(nil, binary.LittleEndian, answer)
 }
 
-// holding returns the leases that run, and that do not know an index: later ones will.
-func (g *grantor) holding(index uint64) map[string]time.Time {
+// holding returns the running leases that cover what some entries change. Later grants will know of these entries.
+func (g *grantor) holding(of raftlog.Footprint) leases {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.announced = max(g.announced, index); len(g.holders) == 0 {
-		return nil
+	concerned := []leases{g.holders, g.schemaHolders}
+	if g.announced = max(g.announced, uint64(of.Last)); of.Tables != raftlog.AllTables {
+		concerned = concerned[:1]
 	}
-	maps.DeleteFunc(g.holders, func(_ string, until time.Time) bool { return time.Until(until) <= 0 })
-	return maps.Clone(g.holders)
+	running := leases{}
+	for _, some := range concerned {
+		maps.DeleteFunc(some, func(_ string, until time.Time) bool { return time.Until(until) <= 0 })
+		for id, until := range some {
+			running.extend(id, until)
+		}
+	}
+	return running
 }
 
 // announce returns when no read by a lease can miss some entries, or ctx has ended.
 func (g *grantor) announce(ctx context.Context, of raftlog.Footprint) {
 	g.node.reads.tenant.heard.Note(of)
 	var telling sync.WaitGroup
-	for id, until := range g.holding(uint64(of.Last)) {
+	for id, until := range g.holding(of) {
 		telling.Go(func() { g.tell(ctx, id, until, of) })
 	}
 	telling.Wait()
@@ -145,7 +169,7 @@ func (g *grantor) tell(ctx context.Context, id string, until time.Time, of raftl
 func (g *grantor) suspend() (resume func()) {
 	g.turn <- struct{}{}
 	g.until.Store(nil)
-	for _, until := range g.holding(0) {
+	for _, until := range g.holding(raftlog.Footprint{Tables: raftlog.AllTables}) {
 		time.Sleep(time.Until(until))
 	}
 	others, _ := g.node.otherVoters()

@@ -31,6 +31,7 @@ const (
 	methodPledge      // only a node that has no cluster yet has it: formation.go
 	methodJoinWitness // methodJoin, in a way that older releases refuse
 	methodAppoint
+	methodSchemaLease
 )
 
 func (n *Node) registerCalls() {
@@ -41,6 +42,7 @@ func (n *Node) registerCalls() {
 	n.calls.handleNow(methodTerm, n.serveTerm)
 	n.calls.handleNow(methodPromise, n.reads.doorman.serve)
 	n.calls.handle(methodLease, n.reads.grantor.serve)
+	n.calls.handle(methodSchemaLease, n.reads.grantor.serveSchema)
 	n.calls.handleNow(methodAnnounce, n.reads.tenant.hear)
 	n.calls.handleNow(methodVacancy, vacancy{n}.serve)
 	n.calls.handle(methodInfo, n.serveInfo)

@@ -23,6 +23,9 @@ import (
 //
 // So what was published before a read arrived was published by the leader of its lease or an earlier one, and
 // announced either before the grant or to the holder.
+//
+// A write by key needs only the newest schema, since its locks tell it the rest. So a follower whose clients mostly write asks for a
+// *schema lease*. The same rules hold for that, but its holder hears only of the entries that may have changed the schema.
 
 // drift is the part of a time by which two clocks may measure it differently.
 const drift = 50
@@ -55,8 +58,11 @@ type tenant struct {
 	lease
 	heard raftlog.Footprints // what was announced. It is committed, whoever leads later
 
-	reads  atomic.Uint64 // since the last look
-	looked atomic.Pointer[look]
+	schema  lease
+	altered atomic.Uint64 // the last announced entry that may have changed the schema
+
+	reads, schemaReads atomic.Uint64 // since the last look
+	looked             atomic.Pointer[look]
 }
 
 type look struct {
@@ -70,7 +76,7 @@ const readsPerEntry = 4
 // ReadIndexByLease is ReadIndex for who trusts the rates of clocks, as far as it matters to a query. It asks nobody where it need not.
 func (n *Node) ReadIndexByLease(ctx context.Context, in raftlog.Interest) (raftlog.Index, error) {
 	t, now, published := &n.reads.tenant, time.Now(), &n.commits.published
-	t.count(now)
+	t.count(now, in)
 	if n.reads.grantor.left(now) > 0 {
 		n.stats.LeasedReads.Add(1)
 		index := published.readIndex()
@@ -79,43 +85,62 @@ func (n *Node) ReadIndexByLease(ctx context.Context, in raftlog.Interest) (raftl
 		}
 		return index, nil
 	}
-	if t.left(now) > 0 {
-		if needed, _ := t.heard.Needed(in); uint64(needed) <= min(published.index.Load(), n.raft().CommitIndex()) { // else a question brings it sooner
-			n.stats.LeasedReads.Add(1)
-			return needed, nil
-		}
+	if needed, covered := t.needed(now, in); covered && n.KnowsCommitted(needed) { // else a question brings it sooner
+		n.stats.LeasedReads.Add(1)
+		return needed, nil
 	}
 	return n.ReadIndex(ctx)
 }
 
+// needed returns the index that a read at a follower needs, if a lease covers the read.
+func (t *tenant) needed(now time.Time, in raftlog.Interest) (index raftlog.Index, covered bool) {
+	full := t.left(now) > 0
+	if in == raftlog.OnlySchema && (full || t.schema.left(now) > 0) {
+		return raftlog.Index(t.altered.Load()), true
+	}
+	index, _ = t.heard.Needed(in)
+	return index, full
+}
+
 // count notes a read, and looks twice in the time of a lease whether to ask for one.
-func (t *tenant) count(now time.Time) {
+func (t *tenant) count(now time.Time, in raftlog.Interest) {
 	n, last := t.node, t.looked.Load()
-	if t.reads.Add(1); now.Sub(last.at) < n.cfg.Timing.Lease/2 {
+	if in == raftlog.OnlySchema {
+		t.schemaReads.Add(1)
+	} else {
+		t.reads.Add(1)
+	}
+	if now.Sub(last.at) < n.cfg.Timing.Lease/2 {
 		return
 	}
 	next := &look{now, n.cfg.Machine.AppliedIndex()}
 	if !t.looked.CompareAndSwap(last, next) {
 		return
 	}
-	switch reads := t.reads.Swap(0); {
-	case reads < readsPerEntry:
+	switch reads, schemaReads := t.reads.Swap(0), t.schemaReads.Swap(0); {
+	case reads+schemaReads < readsPerEntry:
 	case n.IsLeader():
 		n.group.start(n.reads.grantor.renew)
 	case reads >= readsPerEntry*uint64(next.applied-last.applied):
 		n.group.start(t.renew)
+	case schemaReads >= readsPerEntry:
+		n.group.start(t.renewSchema)
 	}
 }
 
-func (t *tenant) renew(ctx context.Context) {
+func (t *tenant) renew(ctx context.Context) { t.ask(ctx, methodLease, &t.lease) }
+
+func (t *tenant) renewSchema(ctx context.Context) { t.ask(ctx, methodSchemaLease, &t.schema) }
+
+func (t *tenant) ask(ctx context.Context, method uint8, l *lease) {
 	n, asked := t.node, time.Now()
 	ctx, done := context.WithTimeout(ctx, 2*roundTimeout)
 	defer done()
-	reply, _ := n.Call(ctx, n.view.get().id, methodLease, []byte(n.cfg.ID)) // without one reads ask
+	reply, _ := n.Call(ctx, n.view.get().id, method, []byte(n.cfg.ID)) // without one reads ask
 	var g grant
 	if _, err := binary.Decode(reply, binary.LittleEndian, &g); err == nil && g.Length > 0 {
-		t.heard.Note(raftlog.Footprint{Last: raftlog.Index(g.Announced), Tables: raftlog.AllTables})
-		t.extend(asked, g.Length)
+		t.note(raftlog.Footprint{Last: raftlog.Index(g.Announced), Tables: raftlog.AllTables})
+		l.extend(asked, g.Length)
 	}
 }
 
@@ -125,6 +150,12 @@ func (t *tenant) hear(payload []byte) ([]byte, error) {
 	if _, err := binary.Decode(payload, binary.LittleEndian, &f); err != nil {
 		return nil, raftlog.ErrCorrupt
 	}
-	t.heard.Note(f)
+	t.note(f)
 	return nil, nil
+}
+
+func (t *tenant) note(f raftlog.Footprint) {
+	if t.heard.Note(f); f.Tables == raftlog.AllTables {
+		raise(&t.altered, uint64(f.Last))
+	}
 }

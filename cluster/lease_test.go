@@ -232,3 +232,47 @@ func TestLeasesInTrouble(t *testing.T) {
 		})
 	}
 }
+
+// schemaEntry stands for a change of the schema.
+const schemaEntry = "alter table"
+
+// TestSchemaLease: a follower whose clients write by key asks hardly anybody. Only changes of the schema wait for it, and it misses none.
+func TestSchemaLease(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newLeaseTrial(t)
+		leader, holder := c.nodes[0], c.nodes[3]
+		needs := func(in raftlog.Interest) (raftlog.Index, error) {
+			ctx, done := context.WithTimeout(t.Context(), 10*time.Millisecond)
+			defer done()
+			return holder.ReadIndexByLease(ctx, in)
+		}
+		var altered raftlog.Index
+		for round := range 500 {
+			if c.write(0, "x"); round%50 == 49 {
+				c.write(0, schemaEntry)
+				altered = leader.machine.AppliedIndex()
+			}
+			if index, err := needs(raftlog.OnlySchema); err != nil || index < altered {
+				t.Fatalf("round %d needs index %d (%v), and the schema has changed at %d", round, index, err, altered)
+			}
+			time.Sleep(4 * time.Millisecond)
+		}
+		if asked := holder.stats.Reads.Load(); asked > 80 {
+			t.Errorf("%d of 500 writes have asked", asked)
+		}
+
+		holder.reads.tenant.renewSchema(t.Context())
+		c.isolate(3)
+		began := time.Now()
+		if c.write(0, "x"); time.Since(began) > lagFree {
+			t.Errorf("a write of rows waits %v for the holder", time.Since(began))
+		}
+		if index, err := needs(raftlog.Interest{Tables: witnessed}); err == nil {
+			t.Errorf("a query gets index %d by a schema lease", index)
+		}
+		c.write(0, schemaEntry)
+		if index, err := needs(raftlog.OnlySchema); err == nil {
+			t.Errorf("the holder goes by index %d after a change of the schema that it has not heard of", index)
+		}
+	})
+}

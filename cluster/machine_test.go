@@ -120,7 +120,10 @@ func (m *machine) ApplyBatch(logs []*raft.Log) []any {
 	for _, l := range logs {
 		var b raftlog.Batch
 		if b.Decode(l.Data) != nil || bytes.Count(l.Data, []byte(otherEntry)) < len(b.Entries) {
-			of.Tables = witnessed
+			of.Tables |= witnessed
+		}
+		if bytes.Contains(l.Data, []byte(schemaEntry)) {
+			of.Tables = raftlog.AllTables
 		}
 	}
 	show := func() error { return gate(of, raftlog.Term(last.Term)) }

@@ -52,7 +52,7 @@ func (q *reads) init(n *Node) {
 	q.node, q.leads.begin, q.tenant.node = n, q.prove, n
 	q.tenant.looked.Store(&look{})
 	q.doorman = doorman{StableStore: n.cfg.Log, node: n, until: time.Now().Add(promiseTime)}
-	q.grantor = grantor{node: n, turn: make(chan struct{}, 1), holders: map[string]time.Time{}, barred: map[string]time.Time{}}
+	q.grantor = grantor{node: n, turn: make(chan struct{}, 1), holders: leases{}, schemaHolders: leases{}, barred: map[string]time.Time{}}
 }
 
 // readProof says that at began the cluster's state was not newer than index.
