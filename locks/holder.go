@@ -17,11 +17,11 @@ type Holder struct {
 	pid    uint32
 	budget int // of Crowded
 
-	id       uint64            // as an Owner; 0 between transactions
-	list     []Item            // what it holds, in the order of the grants
-	set      map[Item]struct{} // the same; nil while the list is short
-	ranges   heldRanges        // among them
-	requests uint64            // how many it has sent
+	id       uint64          // as an Owner; 0 between transactions
+	list     []Item          // what it holds, in the order of the grants
+	set      map[Key]modeSet // the same; nil while the list is short
+	ranges   heldRanges      // among them
+	requests uint64          // how many it has sent
 
 	// known tells that the leader has heard of it, and must be told of its end. Others set it, too.
 	known bool
@@ -33,7 +33,7 @@ type Holder struct {
 
 const (
 	// searchedMax is up to how many locks a Holder searches its list.
-	searchedMax = 16
+	searchedMax = 64
 	// itemsMax bounds the locks of one message.
 	itemsMax = 4096
 	// tellLimit bounds how long a session waits to tell the leader of locks that it has given up.
@@ -55,12 +55,22 @@ func (h *Holder) SetBudget(locks int) { h.budget = locks }
 func (h *Holder) Items() []Item { return h.list }
 
 // Has tells whether it holds the very lock.
-func (h *Holder) Has(it Item) bool {
-	if h.set == nil {
-		return slices.Contains(h.list, it)
+func (h *Holder) Has(it Item) bool { return h.modes(it.Key)&it.Mode.bit() != 0 }
+
+// HasAny tells whether it holds a key in one of some modes.
+func (h *Holder) HasAny(key Key, among ...Mode) bool { return h.modes(key)&setOf(among...) != 0 }
+
+// modes returns those in which it holds a key.
+func (h *Holder) modes(key Key) (held modeSet) {
+	if h.set != nil {
+		return h.set[key]
 	}
-	_, has := h.set[it]
-	return has
+	for i := range h.list {
+		if it := &h.list[i]; it.Key == key {
+			held |= it.Mode.bit()
+		}
+	}
+	return held
 }
 
 // Covers tells whether it holds the lock or, of a row, a stronger one.
@@ -71,22 +81,16 @@ func (h *Holder) Covers(it Item) bool {
 	if h.InRange(it) {
 		return true
 	}
+	enough := it.Mode.bit()
 	for m := min(it.Mode, ForUpdate); m <= ForUpdate; m++ {
-		if h.Has(Item{Key: it.Key, Mode: m}) || h.Has(OnAllRows(it.Key.Relation, m)) {
-			return true
-		}
+		enough |= m.bit()
 	}
-	return it.Mode == FreshKey && h.Has(it)
+	return h.modes(it.Key)&enough != 0 || h.modes(it.Key.allRows())&enough&^FreshKey.bit() != 0
 }
 
 // BarsWriters tells whether it keeps all others from writing to a table.
 func (h *Holder) BarsWriters(table uint32) bool {
-	for m := range conflicts[RowExclusive].all {
-		if h.Has(OnTable(table, m)) {
-			return true
-		}
-	}
-	return false
+	return h.modes(Key{Relation: table, Scope: WholeTable})&conflicts[RowExclusive] != 0
 }
 
 // Contested tells whether one of some weak locks, which the holder lacks, has its gate closed: a lock that excludes it
@@ -240,11 +244,11 @@ func (h *Holder) add(it Item) bool {
 		h.ranges.add(it)
 	}
 	if h.list = append(h.list, it); h.set != nil {
-		h.set[it] = struct{}{}
+		h.set[it.Key] |= it.Mode.bit()
 	} else if len(h.list) > searchedMax {
-		h.set = make(map[Item]struct{}, 2*len(h.list))
+		h.set = make(map[Key]modeSet, 2*len(h.list))
 		for _, held := range h.list {
-			h.set[held] = struct{}{}
+			h.set[held.Key] |= held.Mode.bit()
 		}
 	}
 	return true
@@ -265,7 +269,11 @@ func (h *Holder) Drop(n int, which func(Item) bool) {
 			return false
 		}
 		gone = append(gone, Item{Key: it.Key, Mode: it.Mode})
-		delete(h.set, it)
+		if left := h.set[it.Key] &^ it.Mode.bit(); left != 0 {
+			h.set[it.Key] = left
+		} else {
+			delete(h.set, it.Key)
+		}
 		return true
 	})
 	h.list = h.list[:n+len(kept)]

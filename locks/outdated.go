@@ -34,8 +34,7 @@ func (t *Table) outdates(r *Request, at int, g *Grant) bool {
 
 // replaced returns the last commit of an owner who could delete a row or change its key.
 func (h *history) replaced(row Key) raftlog.Index {
-	commits := h.commits.values
-	return max(commits[Item{Key: row, Mode: ForUpdate}], commits[OnAllRows(row.Relation, ForUpdate)], commits[OnAllRows(row.Relation, StraightWrite)])
+	return max(h.of(row).last(ForUpdate.bit()), h.of(row.allRows()).last(setOf(ForUpdate, StraightWrite)))
 }
 
 // notePassed adds to the history the writes that have gone straight to the log while the gate of a relation's rows was

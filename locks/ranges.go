@@ -96,9 +96,9 @@ func (t *Table) tellRange(it Item, g *Grant) {
 		t.history.tell(Item{Key: it.Key.allRows(), Mode: it.Mode}, g)
 		return
 	}
-	for _, held := range t.history.commits.order {
-		if key := held.Key; key.Relation == it.Key.Relation && key.Scope == OneRow && key.span().overlaps(it.Key.span()) && it.Mode.Excludes(held.Mode) {
-			g.committed = max(g.committed, t.history.commits.values[held])
+	for _, key := range t.history.commits.order {
+		if key.Relation == it.Key.Relation && key.Scope == OneRow && key.span().overlaps(it.Key.span()) {
+			g.committed = max(g.committed, t.history.of(key).last(conflicts[it.Mode]))
 		}
 	}
 }

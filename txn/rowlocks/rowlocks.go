@@ -43,7 +43,7 @@ func (s Scope) Owns(r *catalog.Relation, rowid int64) bool {
 // Inserted tells whether the transaction has given a row the rowid that is its primary key.
 func (s Scope) Inserted(r *catalog.Relation, rowid int64) bool {
 	return s.Holder != nil && slices.ContainsFunc(r.Indexes, func(ix *catalog.Index) bool {
-		return isRowID(r, ix) && (s.Holder.Has(locks.OnRow(ix.OID, rowid, locks.FreshKey)) || s.Holder.Has(locks.OnRow(ix.OID, rowid, locks.ForUpdate)))
+		return isRowID(r, ix) && s.Holder.HasAny(keyOf(ix.OID, rowid), locks.FreshKey, locks.ForUpdate)
 	})
 }
 
