@@ -149,3 +149,20 @@ func TestAutovacuumSetting(t *testing.T) {
 		sqltest.Expect(t, c, analyzed, "1")
 	})
 }
+
+// TestFewChangesAreNotAnalyzed: a table is sampled again once a tenth of its rows has changed, or all of them at once.
+func TestFewChangesAreNotAnalyzed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := sqltest.Start(t, 1).Nodes[0].Connect()
+		for _, step := range []struct{ sql, distinct string }{
+			{"CREATE TABLE t AS SELECT generate_series(1, 5000) AS id, 0 AS n; CREATE INDEX ON t (n)", "1"},
+			{"UPDATE t SET n = id % 10 WHERE id <= 300", "1"},
+			{"UPDATE t SET n = id % 10 WHERE id <= 3000", "10"},
+			{"CREATE TABLE large AS TABLE t; TRUNCATE t; INSERT INTO t SELECT g, g % 2 FROM generate_series(1, 100) g", "2"},
+		} {
+			must(t, c, step.sql)
+			time.Sleep(time.Minute)
+			sqltest.Expect(t, c, "SELECT n_distinct FROM pg_stats WHERE tablename = 't' AND attname = 'n'", step.distinct)
+		}
+	})
+}

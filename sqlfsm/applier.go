@@ -106,9 +106,9 @@ func newApplier(s *Store, writer *connection) *applier {
 	a.executor.attach(writer.conn, writer.env)
 	a.executor.settings, a.executor.footprint = s.config.Settings, newFootprint()
 	a.sequences.stored = func(oid uint32) { a.executor.footprint.trace.add(RowID{SequenceRows, int64(oid)}) }
-	a.executor.ran = func(stmt *sqlite.Stmt) {
+	a.executor.ran = func(stmt *sqlite.Stmt, rows int64) {
 		a.prepared.note(stmt)
-		s.recent.note(stmt, a.where.index)
+		s.recent.note(stmt, rows, a.where.index)
 		s.reclaimer.graft.Load().note(stmt)
 	}
 	writer.env.Transactions = entryXact(0)

@@ -21,19 +21,19 @@ type executor struct {
 	digester   *raftlog.Digester
 	row        []types.Value
 	changes    raftlog.RowChanges
-	queried    []uint32            // raftlog.Cost.Read of the last operation, in a workspace
-	how        manner              // other than asItIs while a failure is looked into
-	enough     func() bool         // not nil then: tells that it may end
-	preparing  bool                // an operation's own text is being prepared
-	unchecked  bool                // foreign keys are switched off
-	vacated    bool                // and stay so
-	replica    bool                // Workspace.ActAsReplica has switched them off
-	deferring  bool                // foreign keys are checked at the end
-	unlinks    bool                // the pages of dropped tables are freed later, which no older release would do
-	staged     []types.Value       // reused by stageExec
-	ran        func(*sqlite.Stmt)  // told of each statement that may have written; may be nil
-	tally      func(*sqlite.Usage) // told of each statement; may be nil
-	beginSet   func()              // comes before each set of an operation whose sets are apart
+	queried    []uint32                  // raftlog.Cost.Read of the last operation, in a workspace
+	how        manner                    // other than asItIs while a failure is looked into
+	enough     func() bool               // not nil then: tells that it may end
+	preparing  bool                      // an operation's own text is being prepared
+	unchecked  bool                      // foreign keys are switched off
+	vacated    bool                      // and stay so
+	replica    bool                      // Workspace.ActAsReplica has switched them off
+	deferring  bool                      // foreign keys are checked at the end
+	unlinks    bool                      // the pages of dropped tables are freed later, which no older release would do
+	staged     []types.Value             // reused by stageExec
+	ran        func(*sqlite.Stmt, int64) // told of each statement that may have written, and of how many rows; may be nil
+	tally      func(*sqlite.Usage)       // told of each statement; may be nil
+	beginSet   func()                    // comes before each set of an operation whose sets are apart
 	rowWatch
 
 	updatesOnce bool // the running statement asks for env.Changed
@@ -143,7 +143,7 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 	defer stmt.Release()
 	stmt.Tally(x.tally)
 	if x.ran != nil && !stmt.ReadOnly() {
-		defer x.ran(stmt)
+		defer func(before int64) { x.ran(stmt, x.conn.TotalChanges()-before) }(x.conn.TotalChanges())
 	}
 	if x.numbers && op.Sequences && op.Kind == raftlog.OpExec && stmt.ReadOnly() {
 		x.queried = tablesOf(stmt)

@@ -16,6 +16,7 @@ type recentChanges struct {
 	mu       sync.RWMutex // guards all below
 	since    raftlog.Index
 	last     map[uint32]raftlog.Index // by OID
+	churn    map[uint32]int64         // by OID, for Store.Churn
 	system   raftlog.Index            // of any table of the system
 	analyzed raftlog.Index
 
@@ -37,7 +38,7 @@ func (r *recentChanges) begin(index raftlog.Index) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.since, r.analyzed, r.last, r.moves = index, index, map[uint32]raftlog.Index{}, nil
-	r.tracedSince, r.traced = index, nil
+	r.tracedSince, r.traced, r.churn = index, nil, map[uint32]int64{}
 }
 
 // noteSchema takes down that the definitions of relations have changed at index.
@@ -46,6 +47,7 @@ func (r *recentChanges) noteSchema(altered []uint32, index raftlog.Index) {
 	defer r.mu.Unlock()
 	if len(r.last) > recentMax {
 		r.since, r.last, r.moves = index, map[uint32]raftlog.Index{}, nil
+		clear(r.churn)
 		return
 	}
 	for _, relation := range altered {
@@ -61,8 +63,15 @@ func (r *recentChanges) of(relation uint32) raftlog.Index {
 	return max(r.since, r.last[relation])
 }
 
-// note takes down that the statement runs in the entry at index.
-func (r *recentChanges) note(stmt *sqlite.Stmt, index raftlog.Index) {
+// wholeTable is the churn of a table that has changed as a whole.
+const wholeTable = 1 << 40
+
+// note takes down that the statement has changed so many rows in the entry at index. One that has no parameters and changes no row
+// stands for a table that was emptied, patched or replaced.
+func (r *recentChanges) note(stmt *sqlite.Stmt, rows int64, index raftlog.Index) {
+	if rows == 0 && stmt.ParameterCount() == 0 {
+		rows = wholeTable
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, a := range stmt.Accesses() {
@@ -74,6 +83,7 @@ func (r *recentChanges) note(stmt *sqlite.Stmt, index raftlog.Index) {
 		}
 		if relation, ok := userTable(a.Table); ok {
 			r.last[relation] = index
+			r.churn[relation] += rows
 		} else if strings.HasPrefix(a.Table, "pg_") {
 			r.system = index
 		}
@@ -94,6 +104,14 @@ func (s *Store) Written(relation uint32) raftlog.Index {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return r.of(relation)
+}
+
+// Churn returns a counter that grows at least by each row of a table that this node changes. It may start over.
+func (s *Store) Churn(relation uint32) int64 {
+	r := &s.recent
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.churn[relation]
 }
 
 // Analyzed returns an index that is not before the last entry which added to pg_statistic.

@@ -19,7 +19,9 @@ const (
 	restFactor  = 100 // times as long as it took, a table is not counted again
 	roundFactor = 10  // and none is
 	roundLimit  = 10 * time.Minute
-	distanceMax = 0.2 // by which a share of a large table's rows may have changed
+	// A table is counted again when one of so many rows has changed, as with PostgreSQL's autovacuum_analyze_scale_factor.
+	rowsPerChange = 10
+	distanceMax   = 0.2 // by which a share of a large table's rows may have changed
 )
 
 // Watcher analyzes tables as they change, in a database that has a large one. It belongs to one goroutine.
@@ -36,6 +38,7 @@ type Watcher struct {
 type watched struct {
 	now, recorded counted
 	at            raftlog.Index
+	churn         int64 // sqlfsm.Store.Churn then
 	next          time.Time
 	due           bool // now is to be recorded
 }
@@ -101,12 +104,13 @@ func (w *Watcher) takeOver(ctx context.Context, cat *catalog.Catalog) {
 }
 
 func (w *Watcher) refresh(ctx context.Context, cat *catalog.Catalog, t *watched, r *catalog.Relation) {
-	began, at := time.Now(), w.Store.AppliedIndex()
-	if began.Before(t.next) || t.now.of(r) && w.Store.Written(r.OID) <= t.at {
+	began, at, churn := time.Now(), w.Store.AppliedIndex(), w.Store.Churn(r.OID)
+	few := churn >= t.churn && churn-t.churn < t.now.rows/rowsPerChange
+	if began.Before(t.next) || t.now.of(r) && (few || w.Store.Written(r.OID) <= t.at) {
 		return
 	}
 	if c, err := w.count(ctx, cat, r); err == nil {
-		t.now, t.at, t.due = c, at, !t.recorded.of(r) || c.differs(t.recorded)
+		t.now, t.at, t.churn, t.due = c, at, churn, !t.recorded.of(r) || c.differs(t.recorded)
 	}
 	t.next = began.Add(restFactor * time.Since(began))
 }
