@@ -90,10 +90,16 @@ type ColumnSet uint64
 // ColumnAt is the set of the column with a number.
 func ColumnAt(i int) ColumnSet { return 1 << min(i, 63) }
 
+// rowRoom is how much memory is ready for the values of the next row, and for computing its digest.
+const rowRoom = 256
+
 // note takes down a change. own is ChangedRow.Own.
 func (l *rowLog) note(c *sqlite.Change, own bool) {
 	if !l.hasRoom() {
 		return
+	}
+	if cap(l.values)-len(l.values) < rowRoom {
+		l.values = slices.Grow(l.values, len(l.values)+2*rowRoom)
 	}
 	switch t := l.table(c); {
 	case t == nil:
@@ -158,7 +164,7 @@ const longValueBytes = 1024
 
 // change notes an UPDATE or DELETE.
 func (l *rowLog) change(t *TableChanges, c *sqlite.Change, own bool) {
-	l.old = l.old[:0]
+	l.old = slices.Grow(l.old[:0], len(t.Columns))
 	for i := range t.Columns {
 		if i != t.RowID {
 			l.old = append(l.old, c.Old(t.Places[i]))

@@ -205,7 +205,7 @@ func (t *Transaction) writingPart(ctx context.Context, p *Portal) (*writing, err
 
 func (t *Transaction) rowOperationsOf(w *writing, of *plan.RowChange, rows []plans.Row) []raftlog.Operation {
 	table := catalog.TablePhysical(of.Relation.OID)
-	return plans.RowOperations(of, rows, func(place int64) int64 { return t.space.RowAt(table, place) }, w.step.Number)
+	return w.portal.Plan.RowOperations(of, rows, func(place int64) int64 { return t.space.RowAt(table, place) }, w.step.Number)
 }
 
 // Upserting is one attempt at some rows of ON CONFLICT. It has no locks for them yet.

@@ -1,7 +1,6 @@
 package sqlite
 
 import (
-	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
 )
 
@@ -93,12 +92,7 @@ func (c *Conn) referring(table string) (keys []uintptr, err error) {
 
 // parsedTable returns a table of the parsed schema.
 func (c *Conn) parsedTable(table string) (uintptr, error) {
-	name, err := cString(table)
-	if err != nil {
-		return 0, err
-	}
-	defer libc.Xfree(c.tls, name)
-	if found := findTable(c.tls, c.db, name, 0); found != 0 {
+	if found := c.lookUp(table, findTable); found != 0 {
 		return found, nil
 	}
 	s, err := c.Prepare("SELECT 1 FROM " + quoteName(table)) // the schema is not parsed yet
@@ -106,7 +100,7 @@ func (c *Conn) parsedTable(table string) (uintptr, error) {
 		return 0, err
 	}
 	s.Close() // from the cache it would parse nothing the next time
-	if found := findTable(c.tls, c.db, name, 0); found != 0 {
+	if found := c.lookUp(table, findTable); found != 0 {
 		return found, nil
 	}
 	return 0, definitionError("no such table: " + table)

@@ -2,9 +2,9 @@ package sqlite
 
 import (
 	"slices"
+	"strings"
 	"unsafe"
 
-	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
 )
 
@@ -30,10 +30,13 @@ func (c *Conn) Layout(table string) (Layout, error) {
 }
 
 func layoutOf(table *lib.TTable) Layout {
-	var l Layout
+	l := Layout{Columns: make([]string, 0, table.FnCol), Places: make([]int, 0, table.FnCol)}
+	var names strings.Builder // All names share its memory, since each statement that writes asks for them.
+	names.Grow(len("c99") * int(table.FnCol+1))
 	for i := range int(table.FnCol) {
-		if name := libc.GoString(columnAt(table, i).FzCnName); !IsDropped(name) {
-			l.Columns, l.Places = append(l.Columns, name), append(l.Places, i)
+		if name := borrowedString(columnAt(table, i).FzCnName); !IsDropped(name) {
+			names.WriteString(name)
+			l.Columns, l.Places = append(l.Columns, names.String()[names.Len()-len(name):]), append(l.Places, i)
 		}
 	}
 	l.RowID, l.Unique = slices.Index(l.Places, int(table.FiPKey)), make([]bool, len(l.Columns))

@@ -157,11 +157,13 @@ func (c *Conn) ensureSchema() error {
 
 // lookUp finds a name in the parsed schema by one of SQLite's functions, and returns 0 where it is not there.
 func (c *Conn) lookUp(name string, find func(tls *libc.TLS, db, name, database uintptr) uintptr) uintptr {
-	text, err := cString(name)
-	if err != nil {
+	if strings.IndexByte(name, 0) >= 0 {
 		return 0
 	}
-	defer libc.Xfree(c.tls, text)
+	text := c.tls.Alloc(len(name) + 1) // This stack needs no lock, which malloc takes.
+	defer c.tls.Free(len(name) + 1)
+	bytes := view(text, len(name)+1)
+	bytes[copy(bytes, name)] = 0
 	return find(c.tls, c.db, text, 0)
 }
 

@@ -41,6 +41,7 @@ type Plan struct {
 	TableLocks, StraightLocks []locks.Item
 	descendants               map[uint32]descendantLocks
 	indexes                   *indexTexts
+	rowStatements             *rowStatements
 
 	Kin
 
@@ -98,6 +99,7 @@ type Kin struct {
 func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog) *Plan {
 	p := &Plan{Statement: st, Raw: raw, Text: text, indexes: new(indexTexts), Last: new(atomic.Bool), Fingerprint: new(atomic.Pointer[Fingerprint])}
 	p.Version, p.Catalog, p.Usage, p.Twin = cat.Version, cat, new(atomic.Pointer[sqlite.Usage]), new(atomic.Pointer[Plan])
+	p.rowStatements = new(rowStatements)
 	if st.Kind != plan.Copy && st.Columns != nil {
 		p.Show(st.Columns)
 	}

@@ -3,6 +3,7 @@ package plans
 import (
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
@@ -22,12 +23,18 @@ type Row struct {
 
 // RowOperations make the changes to some rows. rowAt gives the rowid for a place. Rows that follow each other, and have the same columns
 // assigned, are the sets of one operation.
-func RowOperations(of *plan.RowChange, rows []Row, rowAt func(place int64) int64, statement int) (operations []raftlog.Operation) {
-	var assigned, last []int
+func (p *Plan) RowOperations(of *plan.RowChange, rows []Row, rowAt func(place int64) int64, statement int) (operations []raftlog.Operation) {
+	var last *rowStatement
+	assigned := make([]int, 0, 32)
 	for i := range rows {
 		row := &rows[i]
-		if assigned = row.assigned(of, assigned[:0]); i == 0 || !slices.Equal(assigned, last) {
-			operations, last = append(operations, row.operation(of, assigned, statement)), slices.Clone(assigned)
+		if assigned = row.assigned(of, assigned[:0]); i == 0 || !slices.Equal(assigned, last.assigned) {
+			last = p.rowStatements.find(of, row, assigned)
+			op := last.Operation
+			if op.Statement = statement; i == 0 { // Mostly all rows are alike.
+				op.Params = make([]types.Value, 0, len(rows)*(len(assigned)+len(row.Hidden)+2))
+			}
+			operations = append(operations, op)
 		}
 		op := &operations[len(operations)-1]
 		for _, n := range assigned {
@@ -48,6 +55,39 @@ func RowOperations(of *plan.RowChange, rows []Row, rowAt func(place int64) int64
 	return operations
 }
 
+// rowStatements keeps the operations that RowOperations has made for a plan. Any goroutine may use it.
+type rowStatements struct {
+	known atomic.Pointer[[]rowStatement]
+}
+
+// rowStatement is the operation for the rows of a change that get values in some columns, and in so many hidden ones.
+type rowStatement struct {
+	raftlog.Operation
+	of       *plan.RowChange
+	assigned []int
+	hidden   int
+}
+
+// rowStatementsMax bounds how many a plan keeps. An UPDATE needs one for each set of columns that turn out to differ.
+const rowStatementsMax = 8
+
+func (s *rowStatements) find(of *plan.RowChange, row *Row, assigned []int) *rowStatement {
+	var known []rowStatement
+	if list := s.known.Load(); list != nil {
+		known = *list
+	}
+	for i := range known {
+		if k := &known[i]; k.of == of && k.hidden == len(row.Hidden) && slices.Equal(k.assigned, assigned) {
+			return k
+		}
+	}
+	made := rowStatement{row.operation(of, assigned), of, append([]int(nil), assigned...), len(row.Hidden)}
+	if len(known) < rowStatementsMax {
+		s.known.Store(new(append(slices.Clip(known), made)))
+	}
+	return &made
+}
+
 // assigned appends the numbers of the columns that get a value. An UPDATE assigns only what differs, since SQLite checks each foreign key
 // that is assigned. If nothing differs in a table without versions, it assigns a column that is in no constraint, where there is one.
 func (r *Row) assigned(of *plan.RowChange, columns []int) []int {
@@ -65,9 +105,9 @@ func (r *Row) assigned(of *plan.RowChange, columns []int) []int {
 }
 
 // operation has no parameters yet. It changes a row like r, and fails where that is not the old row.
-func (r *Row) operation(of *plan.RowChange, assigned []int, statement int) raftlog.Operation {
+func (r *Row) operation(of *plan.RowChange, assigned []int) raftlog.Operation {
 	table := of.Relation.Physical
-	op := raftlog.Operation{Kind: raftlog.OpChangeRow, Table: table, Statement: statement, Verb: raftlog.VerbFirst}
+	op := raftlog.Operation{Kind: raftlog.OpChangeRow, Table: table, Verb: raftlog.VerbFirst}
 	var columns, values []string
 	for _, i := range assigned {
 		value := "?"

@@ -87,6 +87,7 @@ func (t *Script) Operations(p Packing) (operations []raftlog.Operation, last int
 	}
 	w := &packer{writer: newWriter(t.numbered), Packing: p, under: t.Steps[0].Settings}
 	w.Room -= t.statementBytes()
+	w.operations = make([]raftlog.Operation, 0, len(t.Wrote)) // Mostly the changes of a table become one.
 	if w.inOrder = p.InOrder; t.Replaced != nil {
 		w.share(t.Replaced.Opening...)
 	}
