@@ -2,8 +2,10 @@ package session
 
 import (
 	"context"
+	"slices"
 	"time"
 
+	"polyreme/locks"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/explain"
@@ -11,6 +13,7 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire"
+	"polyreme/txn/plans"
 )
 
 // explain makes the rows of EXPLAIN.
@@ -26,6 +29,9 @@ func (s *Session) explain(ctx context.Context, p *portal) error {
 	report, began := explain.Report{Options: p.Plan.Explain.Options, Run: &explain.Run{}}, time.Now()
 	inner, err := s.explained(ctx, p)
 	if err != nil {
+		return err
+	}
+	if err := s.admitExplained(ctx, inner, report.Options); err != nil {
 		return err
 	}
 	way := s.client.Way(inner.Plan)
@@ -76,6 +82,44 @@ func (s *Session) explained(ctx context.Context, p *portal) (*portal, error) {
 		inner.Cursor = cursor
 	}
 	return inner, err
+}
+
+// admitExplained takes the table locks of the statement in an EXPLAIN, and has it planned for the schema that they protect.
+// A statement that is not going to run also takes the snapshot of its transaction here.
+func (s *Session) admitExplained(ctx context.Context, p *portal, options explain.Options) error {
+	if _, refreshes := p.Plan.Raw.Stmt.(*ast.RefreshMatViewStmt); refreshes { // PostgreSQL does not plan it.
+		return nil
+	}
+	if p.Plan.Kind == plan.Schema {
+		if options.Analyze { // Its run takes the locks, together with that of the new name.
+			return nil
+		}
+		return s.admitSources(ctx, p)
+	}
+	if options.Generic { // The parameters have no values that could rule out a partition.
+		defer func(params []types.Value) { p.Params = params }(p.Params)
+		p.Params = nil
+	}
+	if err := s.client.Admit(ctx, &p.Portal); err != nil || options.Analyze {
+		return err
+	}
+	return s.client.Reserve(ctx, p.Plan)
+}
+
+// admitSources is admitExplained for a CREATE TABLE AS that is not going to run. Others remain free to take the name of its table.
+func (s *Session) admitSources(ctx context.Context, p *portal) error {
+	sources := *p.Plan
+	sources.TableLocks = slices.DeleteFunc(slices.Clone(sources.TableLocks), func(it locks.Item) bool {
+		return plans.IsNameLock(it) || !slices.Contains(sources.ReadsRelations, it.Key.Relation)
+	})
+	if err := s.client.Reserve(ctx, &sources); err != nil {
+		return err
+	}
+	cat, err := s.client.Catalog(ctx)
+	if err != nil {
+		return err
+	}
+	return s.client.Refresh(ctx, &p.Portal, cat)
 }
 
 // explanation plans a statement as it would run now, for an EXPLAIN with some options.
