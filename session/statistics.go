@@ -94,7 +94,8 @@ func (f *functions) hasStatistics(kind string, database, oid uint32) (types.Valu
 	case "relation":
 		return types.BoolValue(database == f.datid && cat.Function(oid) == nil && (isCounted(cat, oid) || isCounted(f.db.Catalogs.Last(), oid))), nil
 	case "function":
-		return types.BoolValue(database == f.datid && f.summedCounts(oid)[cumulative.Calls] > 0), nil
+		counts := f.summedCounts(oid)
+		return types.BoolValue(database == f.datid && counts.Called()), nil
 	case "subscription":
 		return types.BoolValue(cat.Entity(oid) != nil && cat.Entity(oid).Subscription() != nil), nil
 	}
@@ -171,7 +172,7 @@ func (f *functions) ofObject(name string, oid uint32, countsOf func(uint32) cumu
 			n, err = f.client.Rows(r)
 		}
 	default:
-		if strings.HasPrefix(name, "function_") && c[cumulative.Calls]+f.ownCounts(oid)[cumulative.Calls] == 0 {
+		if strings.HasPrefix(name, "function_") && !c.Called() && f.ownCounts(oid)[cumulative.Calls] == 0 {
 			return none, nil
 		}
 		return counterValue(name, objectCounters, &c), nil
@@ -238,7 +239,11 @@ func (f *functions) resetStatistics(function string, args []types.Value) error {
 	case len(args) == 0:
 		f.manager.Counts.Reset(f.client.Running(), f.datid, 0)
 	case args[0].Int64() != 0:
-		f.manager.Counts.Reset(f.client.Running(), f.datid, uint32(args[0].Int64()))
+		cat, _ := (*Session)(f).authority()
+		oid, ofFunction := uint32(args[0].Int64()), function == "pg_stat_reset_single_function_counters"
+		if isFunction := cat.Function(oid) != nil; isFunction == ofFunction {
+			f.manager.Counts.Reset(f.client.Running(), f.datid, oid)
+		}
 	}
 	return nil
 }

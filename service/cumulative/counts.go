@@ -49,6 +49,9 @@ const (
 	ActiveTime
 	IdleInTransactionTime
 
+	// Zeroed is above 0 for a function that was called before a reset.
+	Zeroed
+
 	counters
 )
 
@@ -70,6 +73,9 @@ func (c *Counts) add(more *Counts) {
 
 // Changed returns how many rows were inserted, updated and deleted.
 func (c *Counts) Changed() int64 { return c[Inserted] + c[Updated] + c[Deleted] }
+
+// Called tells whether a call of a function has ever been counted. A reset does not change that.
+func (c *Counts) Called() bool { return c[Calls]+c[Zeroed] > 0 }
 
 // Database has the counts of one, and of its objects by their OIDs.
 type Database struct {
@@ -105,7 +111,19 @@ func (all Databases) Of(oid uint32) *Database {
 // follow sets a database to zero that was counted before a reset.
 func (d *Database) follow(reset int64) {
 	if reset > d.Reset {
-		*d = Database{Reset: reset}
+		d.Counts, d.Reset = Counts{}, reset
+		for object := range d.Objects { // in any order: each for itself
+			d.zero(object)
+		}
+	}
+}
+
+// zero sets the counts of an object to zero.
+func (d *Database) zero(object uint32) {
+	if c := d.Objects[object]; c != nil && c.Called() {
+		*c = Counts{Zeroed: 1}
+	} else {
+		delete(d.Objects, object)
 	}
 }
 

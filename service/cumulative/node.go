@@ -73,9 +73,9 @@ func (n *Node) Answer(_ context.Context, payload []byte) ([]byte, error) {
 // follow makes the reset of a question. The mutex is held.
 func (n *Node) follow(q question) {
 	n.own.Of(q.Database).follow(q.Reset)
-	delete(n.own[q.Database].Objects, q.Object)
+	n.own[q.Database].zero(q.Object)
 	for _, of := range n.heard {
-		delete(of.Of(q.Database).Objects, q.Object)
+		of.Of(q.Database).zero(q.Object)
 	}
 }
 
