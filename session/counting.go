@@ -21,7 +21,8 @@ type counting struct {
 	ended   bool  // the reason why the session ends is counted
 	until   int64 // up to when its time is
 	callees time.Duration
-	seen    *seenCounts // as its transaction sees them, or nil
+	seen    *seenCounts          // as its transaction sees them, or nil
+	sums    cumulative.Databases // of all nodes, once the running statement has asked for them
 
 	pages      pageCounts
 	pagesReset atomic.Int64 // when these were last set to zero; 0 for never
@@ -59,7 +60,7 @@ func (s *Session) countTransaction(committed bool) {
 		counts[cumulative.Rollbacks]++
 		s.manager.Traffic.Rollbacks.Add(1)
 	}
-	s.counting.open, s.counting.seen = false, nil
+	s.counting.open, s.counting.seen, s.counting.sums = false, nil, nil
 }
 
 // handInCounts gives them to the node, between two transactions.

@@ -110,6 +110,7 @@ func (f *functions) sleep(seconds float64) error {
 	}
 	ctx := f.client.Running()
 	defer f.client.AskAgain()
+	f.counting.sums = nil // A loop may be waiting for them to change.
 	f.activity.sleeps.Store(true)
 	defer f.activity.sleeps.Store(false)
 	timer := time.NewTimer(wait)

@@ -30,7 +30,7 @@ func (s *Session) audit(p *plans.Plan) {
 // statementBegan is log_statement for a statement of the client. It returns the time.
 func (s *Session) statementBegan(of *portal) (now time.Time) {
 	state, p := s.client.Settings(), of.Plan
-	s.auditNumbers.begun = false
+	s.auditNumbers.begun, s.counting.sums = false, nil
 	level := state.LogStatement
 	if level == "all" || level != "none" && p.Kind == plan.Schema || level == "mod" && p.Effects.Has(effect.Changes) {
 		s.logger().Info("statement", "statement", s.redacted(p))

@@ -98,7 +98,7 @@ func (m *Manager) resetNodeCounts(kind string) error {
 
 // listIO makes the row of pg_stat_io.
 func (f *functions) listIO([]types.Value) []builtin.Row {
-	c, since := f.manager.countedSinceReset("io")
+	c, since := f.countsOfNode("io")
 	return []builtin.Row{ioRow(c[0], c[1], since)}
 }
 

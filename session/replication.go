@@ -168,7 +168,7 @@ func (f *functions) archiverRecord() types.Value {
 	if f.manager.config.Log != nil {
 		a = f.manager.config.Log.Archived()
 	}
-	c, since := f.manager.countedSinceReset("archiver")
+	c, since := f.countsOfNode("archiver")
 	var last types.Value
 	if a.Index != 0 {
 		last = types.TextValue(fmt.Sprintf("%024X", a.Index))
@@ -182,7 +182,7 @@ func (f *functions) archiverRecord() types.Value {
 
 // logRecord is pg_stat_get_wal().
 func (f *functions) logRecord() types.Value {
-	c, since := f.manager.countedSinceReset("wal")
+	c, since := f.countsOfNode("wal")
 	entries, bytes, writes, took := c[0], c[1], c[2], time.Duration(c[3])
 	size, _ := types.ParseText(types.NumericOID, -1, strconv.AppendInt(nil, bytes, 10), nil) // each integer is one
 	zero := types.IntValue(0)

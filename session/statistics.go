@@ -12,32 +12,6 @@ import (
 
 // The functions behind pg_stat_database, pg_stat_all_tables and their kin
 
-// seenCounts are the sums of all nodes. A transaction asks for them once, and again when stats_fetch_consistency changes.
-type seenCounts struct {
-	cumulative.Databases
-	at       int64
-	mode     string           // stats_fetch_consistency then
-	backends map[uint32]int64 // of each database; nil until somebody wants them
-}
-
-func (f *functions) seenCounts() *seenCounts {
-	if f.keptCounts() == nil {
-		mode, _ := f.client.Settings().Get(fetchConsistency)
-		f.counting.seen = &seenCounts{Databases: f.manager.Counts.Sums(f.client.Running(), f.datid), at: f.client.Clock(), mode: mode}
-	}
-	return f.counting.seen
-}
-
-const fetchConsistency = "stats_fetch_consistency"
-
-// keptCounts are those that the transaction has asked for and that still hold, or nil.
-func (f *functions) keptCounts() *seenCounts {
-	if seen := f.counting.seen; seen != nil && !f.client.Settings().Is(fetchConsistency, seen.mode) {
-		f.counting.seen = nil
-	}
-	return f.counting.seen
-}
-
 // The counters that functions give as they are, by their names after "pg_stat_get_" and "pg_stat_get_db_".
 var (
 	objectCounters = map[string]cumulative.Counter{
@@ -102,15 +76,6 @@ func (f *functions) hasStatistics(kind string, database, oid uint32) (types.Valu
 	return types.Value{}, pgerr.New(pgerr.InvalidParameterValue, "invalid statistics kind: \"%s\"", kind)
 }
 
-// summedCounts are those of all nodes. An object has none once its DROP is committed, though the nodes forget them later.
-func (f *functions) summedCounts(oid uint32) cumulative.Counts {
-	counts := f.seenCounts().Of(f.datid).Of(oid)
-	if cat, _ := (*Session)(f).authority(); !isCounted(cat, oid) && !isCounted(f.db.Catalogs.Last(), oid) {
-		return cumulative.Counts{}
-	}
-	return *counts
-}
-
 // isCounted tells whether a catalog has a relation, an index or a function with an OID.
 func isCounted(cat *catalog.Catalog, oid uint32) bool {
 	return cat != nil && (cat.RelationByOID(oid) != nil || cat.Index(oid) != nil || cat.Function(oid) != nil)
@@ -127,8 +92,7 @@ func (f *functions) ownCounts(oid uint32) cumulative.Counts {
 }
 
 func (f *functions) ofDatabase(name string, oid uint32) types.Value {
-	seen := f.seenCounts()
-	d := seen.Of(oid)
+	seen, d := f.seenCounts(), f.databaseCounts(oid)
 	switch name {
 	case "numbackends":
 		if seen.backends == nil {
@@ -213,24 +177,26 @@ func (f *functions) ofNode(name string) types.Value {
 	case "wal_receiver":
 		return types.Value{}
 	case "snapshot_timestamp":
-		if seen := f.keptCounts(); seen != nil && seen.mode == "snapshot" {
+		if seen := f.keptCounts(); seen != nil && seen.snapshot != nil {
 			return types.IntValue(seen.at)
 		}
 		return types.Value{}
 	case "bgwriter_stat_reset_time":
-		_, since := f.manager.countedSinceReset("checkpointer")
+		_, since := f.countsOfNode("checkpointer")
 		return since
 	case "bgwriter_requested_checkpoints":
-		c, _ := f.manager.countedSinceReset("checkpointer")
+		c, _ := f.countsOfNode("checkpointer")
 		return types.IntValue(c[0])
 	}
 	return counterValue(name, nil, nil)
 }
 
 func (f *functions) resetStatistics(function string, args []types.Value) error {
-	f.counting.seen = nil
+	f.counting.sums = nil
 	switch {
-	case function == "pg_stat_clear_snapshot", function == "pg_stat_force_next_flush": // each transaction flushes
+	case function == "pg_stat_clear_snapshot":
+		f.counting.seen = nil
+	case function == "pg_stat_force_next_flush": // each transaction flushes
 	case function == "pg_stat_reset_slru": // pg_stat_slru has no rows
 	case function == "pg_stat_reset_shared":
 		return f.manager.resetNodeCounts(string(args[0].Bytes))
