@@ -84,7 +84,7 @@ func (s *Session) Count(e *pgerr.Error) {
 	case pgwire.IsFault(e) && e.Severity != "FATAL":
 		s.logInternal(e)
 		return
-	case e.Code == pgerr.DeadlockDetected:
+	case e.Code == pgerr.DeadlockDetected && !s.uncounted():
 		counts[cumulative.Deadlocks]++
 		return
 	case e == pgwire.ErrClientGone:
@@ -106,6 +106,9 @@ func (s *Session) countEnd() {
 }
 
 func (s *Session) countMaintenance(ctx context.Context, tables []*catalog.Relation, how cumulative.Maintenance) {
+	if s.uncounted() {
+		return
+	}
 	var oids []uint32
 	for _, r := range tables {
 		if r.Stored() {
@@ -114,6 +117,9 @@ func (s *Session) countMaintenance(ctx context.Context, tables []*catalog.Relati
 	}
 	s.manager.Counts.Maintained(ctx, s.datid, oids, how)
 }
+
+// uncounted tells whether track_counts is off.
+func (s *Session) uncounted() bool { return s.client.Settings().Uncounted }
 
 // tracksFunction is the setting track_functions.
 func (s *Session) tracksFunction(f *catalog.Function) bool {

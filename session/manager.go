@@ -162,6 +162,7 @@ func (m *Manager) openSession(ctx context.Context, start pgwire.Startup, r *pgwi
 	s.client = txn.NewClient(db.Node, (*host)(s), start.PID, state, s.listener)
 	s.unwatch = context.AfterFunc(db.Open, func() { (*host)(s).Terminate(errDatabaseGone) })
 	s.client.Usage().Counts[cumulative.Sessions]++
+	s.client.Usage().Paused = s.uncounted
 	s.rests()
 	m.mu.Lock()
 	m.sessions[s] = struct{}{}

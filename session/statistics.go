@@ -86,8 +86,10 @@ func (f *functions) ownCounts(oid uint32) cumulative.Counts {
 	if cat, _ := (*Session)(f).authority(); !isCounted(cat, oid) {
 		return cumulative.Counts{}
 	}
-	c, changes := *f.client.Usage().Of(oid), f.client.Changes(oid)
-	c[cumulative.Inserted], c[cumulative.Updated], c[cumulative.Deleted] = changes.Inserted, changes.Updated, changes.Deleted
+	c, changes := *f.client.Usage().Of(oid), f.client.CountedChanges(oid)
+	for _, counter := range []cumulative.Counter{cumulative.Inserted, cumulative.Updated, cumulative.Deleted} {
+		c[counter] = changes[counter]
+	}
 	return c
 }
 

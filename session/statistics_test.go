@@ -50,6 +50,8 @@ func TestUseOfTables(t *testing.T) {
 		{"UPDATE t SET v = 'w' WHERE k = 2", "t", "0 0 1 0 10 0 0"},
 		{"DELETE FROM t WHERE v = 'w'", "t", "1 102 0 0 0 11 -11"},
 		{"BEGIN;;INSERT INTO small VALUES (4);;ROLLBACK", "small", "0 0 0 1 0 0 0"},
+		{"SET track_counts = off;;INSERT INTO small VALUES (4); RESET track_counts", "small", "0 0 0 0 0 0 1"},
+		{"INSERT INTO small VALUES (4); SET track_counts = off", "small", "0 0 0 1 0 0 1"},
 		{"INSERT INTO child VALUES ('a', 3);;DELETE FROM child WHERE name = 'a'", "child", "0 0 1 1 0 1 0"},
 	} {
 		if got := counted(t, c, test.sql, table, "pg_stat_user_tables WHERE relname = '"+test.of+"'"); got != test.want {

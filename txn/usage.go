@@ -32,17 +32,30 @@ func (c *Client) Changes(table uint32) script.Weight {
 	return c.tx.script.Weights()[catalog.TablePhysical(table)]
 }
 
+// CountedChanges is Changes as a COMMIT would count them.
+func (c *Client) CountedChanges(table uint32) *cumulative.Counts {
+	var usage cumulative.Pending
+	if c.tx != nil {
+		c.tx.countRowsIn(&usage, func(*script.Step) bool { return true })
+	}
+	return usage.Of(table)
+}
+
 // countRows counts the row changes in some steps of a transaction that ends.
 func (t *Transaction) countRows(counts func(*script.Step) bool) {
+	t.countRowsIn(&t.usage, counts)
+}
+
+func (t *Transaction) countRowsIn(usage *cumulative.Pending, counts func(*script.Step) bool) {
 	for _, st := range t.script.Steps {
-		if st.Form != script.Rows || !counts(st) {
+		if st.Form != script.Rows || st.Settings.Uncounted || !counts(st) {
 			continue
 		}
 		st.Weigh(func(name string, w script.Weight) {
 			if table, ok := sqlfsm.TableOID(name); ok {
-				t.usage.Count(table, cumulative.Inserted, w.Inserted)
-				t.usage.Count(table, cumulative.Updated, w.Updated)
-				t.usage.Count(table, cumulative.Deleted, w.Deleted)
+				usage.Count(table, cumulative.Inserted, w.Inserted)
+				usage.Count(table, cumulative.Updated, w.Updated)
+				usage.Count(table, cumulative.Deleted, w.Deleted)
 			}
 		})
 	}
@@ -51,7 +64,7 @@ func (t *Transaction) countRows(counts func(*script.Step) bool) {
 // countStraight counts a write that has run in the log only.
 func (c *Client) countStraight(ctx context.Context, p *plans.Plan, result *raftlog.StatementResult) {
 	switch {
-	case p.Target == 0 || !p.Simple:
+	case p.Target == 0 || !p.Simple || c.settings.Uncounted:
 		return
 	case p.Upserts() || !p.Effects.Has(effect.Updates|effect.Deletes):
 		c.usage.Count(p.Target, cumulative.Inserted, result.Changed)

@@ -205,6 +205,7 @@ var here = map[string][]change{
 		s.Env.TimeZone = zoneOrUTC(value)
 	})},
 	"timezone_abbreviations":  {starts("Default")},
+	"track_counts":            {kept(func(s *State, value string) { s.Uncounted = value == "off" })},
 	"transform_null_equals":   {only("off")},
 	"unix_socket_permissions": {octal},
 	"work_mem":                {kept(func(s *State, value string) { s.WorkBytes = integer(value) << 10 })},

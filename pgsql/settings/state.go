@@ -48,6 +48,7 @@ type State struct {
 	Replica           bool // session_replication_role says so
 	Applies           bool // see Applying
 	NoViews           bool // restrict_nonsystem_relation_kind has them
+	Uncounted         bool // track_counts is off
 	MessageLevel      int  // rank of client_min_messages
 	LogStatement      string
 	Auditing          Auditing

@@ -8,6 +8,9 @@ import (
 
 // Pending is what a session has counted and not yet given to its node. It belongs to the session's goroutine.
 type Pending struct {
+	// Paused, unless it is nil, tells whether Use is to count nothing at the moment.
+	Paused func() bool
+
 	Counts  Counts // of its database
 	objects []object
 	places  map[uint32]int // in objects, where these are many
@@ -51,6 +54,9 @@ func (p *Pending) Count(relation uint32, c Counter, n int64) {
 
 // Use counts a run of a statement. SQLite does not say whose pages it has read, so its trees get equal shares.
 func (p *Pending) Use(u *sqlite.Usage) {
+	if p.Paused != nil && p.Paused() {
+		return
+	}
 	p.Counts[BlocksHit] += u.Hits
 	p.Counts[BlocksRead] += u.Reads
 	hits, reads := u.Hits, u.Reads
