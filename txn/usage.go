@@ -2,6 +2,7 @@ package txn
 
 import (
 	"context"
+	"slices"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
@@ -36,23 +37,31 @@ func (c *Client) Changes(table uint32) script.Weight {
 func (c *Client) CountedChanges(table uint32) *cumulative.Counts {
 	var usage cumulative.Pending
 	if c.tx != nil {
-		c.tx.countRowsIn(&usage, func(*script.Step) bool { return true })
+		c.tx.countRowsIn(&usage, true, func(*script.Step) bool { return true })
 	}
 	return usage.Of(table)
 }
 
 // countRows counts the row changes in some steps of a transaction that ends.
 func (t *Transaction) countRows(counts func(*script.Step) bool) {
-	t.countRowsIn(&t.usage, counts)
+	t.countRowsIn(&t.usage, t.committed != 0, counts)
 }
 
-func (t *Transaction) countRowsIn(usage *cumulative.Pending, counts func(*script.Step) bool) {
-	for _, st := range t.script.Steps {
+// countRowsIn counts as PostgreSQL does: a commit leaves out what came before a TRUNCATE, and a rollback what came after one.
+func (t *Transaction) countRowsIn(usage *cumulative.Pending, commits bool, counts func(*script.Step) bool) {
+	var truncated []uint32
+	for i, st := range t.script.Steps {
+		if commits {
+			st = t.script.Steps[len(t.script.Steps)-1-i]
+		}
+		if st.Form == script.Statement && st.Plan.Clears && st.Plan.Fill == nil && !st.Local() {
+			truncated = append(truncated, st.Tables...)
+		}
 		if st.Form != script.Rows || st.Settings.Uncounted || !counts(st) {
 			continue
 		}
 		st.Weigh(func(name string, w script.Weight) {
-			if table, ok := sqlfsm.TableOID(name); ok {
+			if table, ok := sqlfsm.TableOID(name); ok && !slices.Contains(truncated, table) {
 				usage.Count(table, cumulative.Inserted, w.Inserted)
 				usage.Count(table, cumulative.Updated, w.Updated)
 				usage.Count(table, cumulative.Deleted, w.Deleted)

@@ -1,0 +1,34 @@
+-- A commit counts the rows after the last TRUNCATE, and a rollback those before the first.
+CREATE SCHEMA truncated_counts;
+SET search_path = truncated_counts;
+CREATE TABLE t (a int);
+CREATE TABLE other (a int);
+CREATE VIEW counts AS SELECT relname, n_tup_ins, n_tup_upd, n_tup_del, n_live_tup
+  FROM pg_stat_user_tables WHERE schemaname = 'truncated_counts' ORDER BY 1;
+BEGIN;
+INSERT INTO t VALUES (1);
+INSERT INTO other VALUES (1);
+UPDATE t SET a = 2;
+TRUNCATE t;
+INSERT INTO t VALUES (1), (2);
+TRUNCATE t;
+INSERT INTO t VALUES (1), (2), (3), (4);
+DELETE FROM t WHERE a = 1;
+SELECT pg_stat_get_xact_tuples_inserted('t'::regclass);
+COMMIT;
+SELECT pg_stat_force_next_flush();
+TABLE counts;
+BEGIN;
+INSERT INTO t VALUES (1);
+INSERT INTO other VALUES (1);
+UPDATE t SET a = 2;
+TRUNCATE t;
+INSERT INTO t VALUES (1), (2);
+TRUNCATE t;
+INSERT INTO t VALUES (1), (2), (3), (4);
+DELETE FROM t WHERE a = 1;
+SELECT pg_stat_get_xact_tuples_inserted('t'::regclass);
+ROLLBACK;
+SELECT pg_stat_force_next_flush();
+TABLE counts;
+DROP SCHEMA truncated_counts CASCADE;
