@@ -170,7 +170,7 @@ func (st *Step) spills() bool {
 // joins tells whether a later step can become one with st.
 func (st *Step) joins(later *Step) bool {
 	return later.spills() && st.Reads == nil && later.Reads == nil && st.Catalog == later.Catalog && st.Plan.Temporary == later.Plan.Temporary &&
-		st.KeysOff() == later.KeysOff() && st.mayShareTables(later) &&
+		st.KeysOff() == later.KeysOff() && st.mayShareTables(later) && st.Settings.Uncounted == later.Settings.Uncounted &&
 		slices.Equal(st.Settings.Replayed, later.Settings.Replayed)
 }
 
