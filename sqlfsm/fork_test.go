@@ -48,7 +48,10 @@ func TestForks(t *testing.T) {
 		}
 	}
 	config := WorkspaceConfig{Space: &spill.Space{Dir: t.TempDir(), LimitBytes: -1}, PagesBytes: 64 << 20}
-	for seed := range uint64(6) {
+	for seed := range uint64(8) {
+		if seed >= 6 {
+			config.PagesBytes = 1 << 20
+		}
 		r := rand.New(rand.NewPCG(seed, 7))
 		model, err := m.Workspace(t.Context(), config)
 		must(err)
@@ -60,7 +63,15 @@ func TestForks(t *testing.T) {
 			}
 			return nil
 		}))
-		for step := range 25 {
+		steps := 25
+		if seed >= 6 { // The changed pages exceed the cache, and most of them are in a file.
+			steps = 4
+			for _, each := range []*Workspace{model, w} {
+				_, err = each.Run(&raftlog.Operation{Kind: raftlog.OpExec, SQL: "UPDATE t1 SET c3 = printf('%.*c', 24000, 'c')"})
+				must(err)
+			}
+		}
+		for step := range steps {
 			had, left := forkContent(t, w.Conn), w
 			m.script(fmt.Sprintf("UPDATE t1 SET c2 = %d WHERE c1 = 1", step))
 			w, err = left.Fork(t.Context(), config)

@@ -1,5 +1,7 @@
 package spill
 
+import "io"
+
 // Pages is a file of numbered pages that transactions change one after the other. Each works on drafts, of which it may keep one.
 // The first pages are in memory, and the others in a temporary file.
 type Pages struct {
@@ -96,20 +98,27 @@ func (d *Draft) slotOf(page uint32) uint32 {
 }
 
 // Read fills into from an offset of a page. Pages are counted from 0, and one that was never written has zeros.
-func (d *Draft) Read(page uint32, offset int, into []byte) (err error) {
-	switch p, slot := d.of, d.slotOf(page); {
+func (d *Draft) Read(page uint32, offset int, into []byte) error {
+	return d.of.read(d.slotOf(page), offset, into)
+}
+
+func (p *Pages) read(slot uint32, offset int, into []byte) (err error) {
+	switch {
 	case slot == 0:
 		clear(into)
 	case int(slot) <= p.memoryMax:
 		copy(into, p.memory[slot-1][offset:])
 	default:
-		_, err = p.file.ReadAt(into, p.offset(slot)+int64(offset))
+		var n int
+		if n, err = p.file.ReadAt(into, p.offset(slot)+int64(offset)); err == nil && n < len(into) {
+			return io.ErrUnexpectedEOF
+		}
 	}
 	return err
 }
 
 // Write replaces a page. A draft that has ended ignores that.
-func (d *Draft) Write(page uint32, data []byte) (err error) {
+func (d *Draft) Write(page uint32, data []byte) error {
 	if d.written == nil {
 		return nil
 	}
@@ -118,6 +127,10 @@ func (d *Draft) Write(page uint32, data []byte) (err error) {
 		slot = p.takeSlot()
 		d.written[page] = slot
 	}
+	return p.write(slot, data)
+}
+
+func (p *Pages) write(slot uint32, data []byte) (err error) {
 	if int(slot) <= p.memoryMax {
 		copy(p.memory[slot-1], data)
 		return nil

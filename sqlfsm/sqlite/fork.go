@@ -3,7 +3,6 @@ package sqlite
 import (
 	"encoding/binary"
 	"maps"
-	"slices"
 
 	lib "modernc.org/sqlite/lib"
 )
@@ -11,33 +10,32 @@ import (
 // Forks of a workspace
 //
 // A query must not see what its transaction writes after it has begun. So the transaction leaves its workspace to the query, and goes on
-// in a fork: another workspace on the same snapshot, with the same changed pages. The pager of the fork gets these pages from a map
-// in the place of the file (overflow.go). A page in that map is never written, so a fork of a fork shares it, and a fork costs
-// about as much as was written since the one before.
+// in a fork: another workspace on the same snapshot, with the same changed pages. The pager of the fork gets these pages from a spill.PageSet
+// in the place of the file (overflow.go). A fork of a fork shares them, so it costs about as much as was written since the one before.
 
 // headerCookie is the place of the schema cookie in the first page.
 const headerCookie = 40
 
-// Forkable tells whether the workspace can have a fork. All of its changed pages must be in memory, and in the main or the local database.
+// Forkable tells whether the workspace can have a fork. All of its changed pages must be in the main or the local database.
 func (o *Overlay) Forkable() bool {
 	temporary := o.conn.database(1).FpBt
-	return o.file == nil && (o.space == nil || o.ChangedBytes() <= o.limit) &&
-		(temporary == 0 || at[lib.TBtree](temporary).FinTrans != lib.TRANS_WRITE)
+	return temporary == 0 || at[lib.TBtree](temporary).FinTrans != lib.TRANS_WRITE
 }
 
 // Inherit makes the workspace a fork of another one. It must have begun on the snapshot of that one, and have done nothing since. After an
 // error it can only be ended.
 func (o *Overlay) Inherit(parent *Overlay) error {
 	c, from := o.conn, parent.conn
-	o.inherited = map[uint32][]byte{}
-	maps.Copy(o.inherited, parent.inherited)
-	for p := range dirtyPages(mainPager(from)) {
-		o.inherited[p.Fpgno] = slices.Clone(view(p.FpData, PageSize))
-	}
-	delete(o.inherited, 1)
-	o.forgetInherited() // The cache may have these pages as the snapshot has them.
+	o.stored = parent.stored.Fork()
 	o.divert()
-	o.limit = max(o.limit-int64(len(o.inherited))*PageSize, o.limit/4)
+	for p := range dirtyPages(mainPager(from)) {
+		if p.Fpgno == 1 {
+			continue
+		} else if err := o.store(p); err != nil {
+			return err
+		}
+	}
+	o.forgetInherited() // The cache may have these pages as the snapshot has them.
 
 	// The first page is always in the cache. As a changed page it also keeps SQLite from reading long values straight from its file.
 	own, other := at[lib.TBtShared](c.sharedTree()), at[lib.TBtShared](from.sharedTree())
@@ -65,9 +63,14 @@ func (o *Overlay) Inherit(parent *Overlay) error {
 	return o.inheritLocal(from)
 }
 
-// forgetInherited takes the inherited pages out of the cache.
+// forgetInherited takes the inherited pages out of the cache. Where they are many, it is faster to empty the cache.
 func (o *Overlay) forgetInherited() {
-	for page := range o.inherited { // in any order: each for itself
+	const manyPages = 1024
+	if o.stored.Len() > manyPages {
+		pageCache.shrink(o.conn.tls, at[lib.TPCache](mainPager(o.conn).FpPCache).FpCache)
+		return
+	}
+	for page := range o.stored.Numbers() {
 		o.conn.dropPage(page)
 	}
 }

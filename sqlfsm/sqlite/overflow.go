@@ -1,7 +1,7 @@
 package sqlite
 
 import (
-	"io"
+	"math"
 
 	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
@@ -21,17 +21,15 @@ import (
 
 // overflow is the part of an Overlay for that.
 type overflow struct {
-	space   *spill.Space // nil: all pages stay in memory
-	limit   int64
-	grown   bool
-	file    *spill.File
-	slots   []uint32 // the place of each page in the file, counted from 1
-	stored  uint32
-	failure error // of that file, or of the journal
+	space *spill.Space // nil: all pages stay in memory
+	limit int64
+	grown bool
+	// stored has the changed pages that the cache has given away, and those from before the workspace became a fork (fork.go).
+	stored  *spill.PageSet
+	failure error // of their file, or of the journal
 
-	inherited map[uint32][]byte // the pages that were changed before the workspace became a fork (fork.go)
-	usual     uintptr           // the pager's own getter, while get has its place; else 0
-	diverted  uintptr           // get, once it has been needed
+	usual    uintptr // the pager's own getter, while get has its place; else 0
+	diverted uintptr // get, once it has been needed
 }
 
 // OverflowTo has the changed pages beyond about so many bytes go to a space. With nil they all stay in memory.
@@ -92,48 +90,36 @@ func (o *Overlay) divert() {
 func (o *Overlay) endDiversion() {
 	if o.usual != 0 && !o.grown {
 		o.forgetInherited()
-		mainPager(o.conn).FxGet, o.usual, o.inherited = o.usual, 0, nil
+		o.stored.Close()
+		mainPager(o.conn).FxGet, o.usual, o.stored = o.usual, 0, nil
 	}
 }
 
 func (o *Overlay) get(tls *libc.TLS, pager uintptr, page uint32, into uintptr, flags int32) int32 {
-	if flags&lib.PAGER_GET_NOCONTENT != 0 || o.slotOf(page) == 0 && o.inherited[page] == nil {
+	if flags&lib.PAGER_GET_NOCONTENT != 0 || !o.stored.Has(page) {
 		return callable[getter](o.usual)(tls, pager, page, into, flags)
 	}
 	return o.fetch(tls, pager, page, into)
 }
 
-func (o *Overlay) slotOf(page uint32) uint32 {
-	if int(page) >= len(o.slots) {
-		return 0
-	}
-	return o.slots[page]
-}
-
 // getter is xGet of a pager.
 type getter = func(tls *libc.TLS, pager uintptr, page uint32, into uintptr, flags int32) int32
 
-func (o *Overlay) store(p *lib.TPgHdr) (err error) {
-	if o.file == nil {
-		if o.file, err = o.space.Create(); err != nil {
-			return err
+// storedShare is the part of the limit that stored pages may take in memory. With it a short transaction forks without a file.
+const storedShare = 16
+
+func (o *Overlay) store(p *lib.TPgHdr) error {
+	if o.stored == nil {
+		memory := o.limit / storedShare
+		if o.space == nil {
+			memory = math.MaxInt64
 		}
+		o.stored = o.space.NewPageSet(PageSize, memory)
 	}
-	if more := int(p.Fpgno) + 1 - len(o.slots); more > 0 {
-		o.slots = append(o.slots, make([]uint32, more)...)
-	}
-	slot := o.slots[p.Fpgno]
-	if slot == 0 {
-		slot = o.stored + 1
-	}
-	if err := o.file.WriteAt(view(p.FpData, PageSize), int64(slot-1)*PageSize); err != nil {
-		return err
-	}
-	o.slots[p.Fpgno], o.stored = slot, max(o.stored, slot)
-	return nil
+	return o.stored.Write(p.Fpgno, view(p.FpData, PageSize))
 }
 
-// fetch is getPageNormal of pager.c for a page that is in the temporary file, or inherited.
+// fetch is getPageNormal of pager.c for a stored page.
 func (o *Overlay) fetch(tls *libc.TLS, pager uintptr, page uint32, into uintptr) int32 {
 	const create = 3
 	cache, result := at[lib.TPager](pager).FpPCache, at[uintptr](into)
@@ -147,15 +133,10 @@ func (o *Overlay) fetch(tls *libc.TLS, pager uintptr, page uint32, into uintptr)
 	if p.FpPager != 0 { // it was in the cache
 		return lib.SQLITE_OK
 	}
-	if p.FpPager = pager; o.slotOf(page) == 0 {
-		copy(view(p.FpData, PageSize), o.inherited[page])
+	p.FpPager = pager
+	err := o.stored.Read(page, view(p.FpData, PageSize))
+	if err == nil {
 		return lib.SQLITE_OK
-	}
-	n, err := o.file.ReadAt(view(p.FpData, PageSize), int64(o.slots[page]-1)*PageSize)
-	if err == nil && n == PageSize {
-		return lib.SQLITE_OK
-	} else if err == nil {
-		err = io.ErrUnexpectedEOF
 	}
 	cacheDrop(tls, *result)
 	*result, o.conn.fault, o.failure = 0, err, err

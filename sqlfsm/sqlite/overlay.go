@@ -319,16 +319,15 @@ func (o *Overlay) reserve(stale bool) error {
 // free gives back what a closed connection has had.
 func (o *Overlay) free() {
 	o.conn.local.draft.Discard()
-	if libc.Xfree(o.conn.tls, o.memory); o.file != nil {
-		o.file.Close()
-	}
+	o.stored.Close()
+	libc.Xfree(o.conn.tls, o.memory)
 }
 
 // ChangedBytes returns about the size of the changed pages: those that are inherited or in the temporary file, and those that the
 // page caches of the main and the temporary database cannot give away.
 func (o *Overlay) ChangedBytes() int64 {
 	db := at[lib.Tsqlite3](o.conn.db)
-	pages := int64(o.stored) + int64(len(o.inherited))
+	pages := int64(o.stored.Len())
 	for i := range min(int(db.FnDb), 2) {
 		tree := at[lib.TDb](db.FaDb + uintptr(i)*unsafe.Sizeof(lib.TDb{})).FpBt
 		if tree == 0 {
