@@ -43,7 +43,8 @@ func (t *Transaction) replayOrLose(ctx context.Context) error {
 		t.loseWorkspace()
 		return err
 	}
-	t.state, t.space.imported, t.space.forkedAt = t.space.Index, 0, 0
+	t.state, t.space.imported = t.space.Index, 0
+	t.space.ownSavepoints(0)
 	return nil
 }
 

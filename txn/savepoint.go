@@ -100,7 +100,7 @@ func (t *Transaction) Release(ctx context.Context, name string) error {
 		if err := t.space.Release(at); err != nil {
 			return err
 		}
-		t.space.forkedAt = min(t.space.forkedAt, at)
+		t.space.ownSavepoints(at)
 	}
 	t.ReadOnly = t.savepoints[at].mark.readOnly
 	t.savepoints = t.savepoints[:at]
@@ -122,9 +122,8 @@ func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 	to := t.savepoints[at].mark
 	undone := t.script.Cut(to.steps)
 	t.changed.Cut(to.changed)
-	if t.stands() && at < t.space.forkedAt { // The next statement replays what is left of the script.
-		t.closeSpace()
-	} else if w := t.space; w != nil {
+	t.leaveFork(at)
+	if w := t.space; w != nil { // Else the next statement replays what is left of the script.
 		err := w.RollbackTo(at)
 		if err == nil && script.Deferred(undone) && !script.Deferred(t.script.Steps) {
 			err = w.CheckAtOnce()

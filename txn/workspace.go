@@ -29,6 +29,8 @@ type space struct {
 	locals    script.Locals      // that it has, once it is left
 	open      []*resultset.Query // that read it
 	forkedAt  int                // so many of the transaction's savepoints are older than the workspace, which cannot go back to them
+	parent    *space             // an earlier workspace that can go back to the newest of these, or nil
+	kept      bool               // it is such a parent
 	// left tells that the transaction has gone on to another one, and it ends with its last query. lost
 	// tells that SQLite has undone all that was in it.
 	left, lost bool
@@ -56,6 +58,13 @@ func (s *space) close() {
 	s.Close()
 }
 
+// closeIfUnused ends a workspace that the transaction has left, unless a query or a savepoint needs it.
+func (s *space) closeIfUnused() {
+	if s.left && !s.kept && len(s.open) == 0 {
+		s.Close()
+	}
+}
+
 // openSpace opens a workspace in the state of a reader, or in the newest.
 func (t *Transaction) openSpace(ctx context.Context, at *sqlfsm.Reader) (*space, error) {
 	w, err := t.node.Store.Workspace(ctx, t.spaceConfig(at))
@@ -78,39 +87,15 @@ func (t *Transaction) newSpace(w *sqlfsm.Workspace) *space {
 	return &space{Workspace: w, sequences: w.Env.Sequences}
 }
 
-// fork leaves the workspace to its queries, and goes on in a copy. Where there can be none, the transaction has no workspace afterwards.
-func (t *Transaction) fork(ctx context.Context) error {
-	old := t.space
-	if err := t.keepSequences(); err != nil || !old.Forkable() {
-		t.closeSpace()
-		return err
-	} else if err := t.StoreKeys(ctx); err != nil {
-		return err
-	}
-	w, err := old.Fork(ctx, t.spaceConfig(nil))
-	if t.closeSpace(); err != nil {
-		return err
-	}
-	t.space = t.newSpace(w)
-	t.space.catalog, t.space.imported, t.space.adopted, t.space.forkedAt = old.catalog, old.imported, old.adopted, len(t.savepoints)
-	for n := 0; err == nil && n < len(t.savepoints); n++ {
-		err = w.Savepoint(n)
-	}
-	if err != nil {
-		t.loseWorkspace()
-	}
-	return err
-}
-
 // closeSpace gives up the workspace, if there is one. Queries that still read it go on.
 func (t *Transaction) closeSpace() {
 	s := t.space
 	if t.space = nil; s == nil {
 		return
 	}
-	if s.left, s.locals = true, t.script.Locals(); len(s.open) == 0 {
-		s.close()
-	} else {
+	s.left, s.locals = true, t.script.Locals()
+	s.dropParent()
+	if s.closeIfUnused(); len(s.open) > 0 {
 		t.left = append(slices.DeleteFunc(t.left, func(other *space) bool { return len(other.open) == 0 }), s)
 	}
 }
@@ -210,9 +195,8 @@ func (t *Transaction) query(ctx context.Context, p *Portal, host exec.Host) (*re
 		rows.Reader, p.view = e.View.Newer, overlay.View{}
 	}
 	rows.Closed = func() {
-		if s.open = slices.DeleteFunc(s.open, func(other *resultset.Query) bool { return other == rows }); s.left && len(s.open) == 0 {
-			s.Close()
-		}
+		s.open = slices.DeleteFunc(s.open, func(other *resultset.Query) bool { return other == rows })
+		s.closeIfUnused()
 	}
 	s.open = append(s.open, rows)
 	return rows, nil
