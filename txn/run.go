@@ -14,6 +14,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/sequence"
 	"polyreme/sqlfsm"
+	"polyreme/txn/overlay"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
@@ -34,13 +35,13 @@ type writing struct {
 	awaited map[locks.Item]bool
 	view    view
 	// Of its last run:
-	changes   sqlfsm.Changes  // all, or those after the last part that was spilled
-	finder    rowlocks.Finder // with the locks of these parts
-	inParts   bool
-	changed   []locks.Item // rowlocks.Finder.Changed
-	obstacles []locks.Item // the rows because of which it has failed
-	stale     bool         // the state lacks what the last holders of its locks did
-	overtaken bool         // they may have changed one of its rows, and it does not have all locks
+	changes   sqlfsm.Changes   // all, or those after the last part that was spilled
+	finder    rowlocks.Finder  // with the locks of these parts
+	parts     *overlay.Changes // the rows of these parts; nil if there are none
+	changed   []locks.Item     // rowlocks.Finder.Changed
+	obstacles []locks.Item     // the rows because of which it has failed
+	stale     bool             // the state lacks what the last holders of its locks did
+	overtaken bool             // they may have changed one of its rows, and it does not have all locks
 }
 
 // errModify ends a simple COPY that turns out to need the executor, as when others have made a trigger.
@@ -111,7 +112,7 @@ func (w *writing) mayKeepChanges() bool {
 	if w.overtaken || len(w.changes.Tables) == 0 || w.tx.Dangles() {
 		return false
 	} else if p.Upserts() { // the rows that were in its way may not be any more
-		return len(w.changes.Rivals) == 0 && !w.inParts
+		return len(w.changes.Rivals) == 0 && w.parts == nil
 	}
 	return p.Volatile // the defaults of COPY would be computed anew
 }
@@ -119,13 +120,14 @@ func (w *writing) mayKeepChanges() bool {
 // record runs the operations of the write, and keeps what they did to rows.
 func (w *writing) record(ctx context.Context) (result raftlog.StatementResult, err error) {
 	t := w.tx
-	w.finder, w.inParts = t.finder(w.portal), false
+	w.finder, w.parts = t.finder(w.portal), nil
 	w.step.Spilled, w.step.Tables = script.Spilled{}, nil
 	if w.portal.Continues {
 		t.space.Conn.PostponeKeys()
 	}
 	result, w.changes, err = t.recordRows(ctx, w.step, w.source(), func(part sqlfsm.Changes) error {
-		w.inParts = true
+		w.parts = cmp.Or(w.parts, new(overlay.Changes))
+		w.parts.Note(part)
 		return cmp.Or(w.finder.Part(part), t.spillRows(w.step, part))
 	})
 	if err == nil && w.portal.Continues {
@@ -291,8 +293,8 @@ func (w *writing) done(ctx context.Context) error {
 	if w.step.Local() {
 		w.tx.localRows += w.step.Weights()[catalog.TablePhysical(w.step.Tables[0])].Rows()
 		return nil
-	} else if w.tx.changed.Note(w.changes); w.inParts {
-		w.tx.changed.Lose()
+	} else if w.tx.changed.Note(w.changes); w.parts != nil {
+		w.tx.changed.Join(w.parts)
 	}
 	_, err := w.tx.lockRows(ctx, locks.Request{Items: w.changed})
 	return err
@@ -415,6 +417,9 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	} else if err != nil {
 		return result, err
 	}
+	for i := 0; !st.Local() && i < len(st.Operations); i++ {
+		t.changed.NoteWork(st.Operations[i].Took.Rows)
+	}
 	if t.script.Push(st); p.Plan.Fill == nil {
 		return result, nil
 	}
@@ -433,6 +438,8 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	}
 	if err == nil && rows.Local() {
 		t.localRows += result.Changed
+	} else if err == nil {
+		t.changed.NoteWork(result.Changed)
 	}
 	return result, err
 }

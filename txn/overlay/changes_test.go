@@ -59,9 +59,19 @@ func TestCutKeepsEarlierChanges(t *testing.T) {
 	}
 }
 
-func TestTooManyChangesAreNotListed(t *testing.T) {
+// Millions of neighbours take little room. Too many scattered rows are not listed.
+func TestManyChanges(t *testing.T) {
+	const rows = 8 * groupsMax
+	dense, scattered := &Changes{}, &Changes{}
+	for rowid := range int64(rows) {
+		dense.add(sqlfsm.RowID{Row: -rowid})
+		scattered.add(sqlfsm.RowID{Row: 1000 * rowid})
+	}
 	c := &Changes{}
-	if c.Note(changesOf("id", slices.Repeat([]sqlfsm.ChangedRow{{Found: true}}, rowsMax)...)); c.Complete() || listed(c) != nil {
-		t.Errorf("the list has %v, and is complete: %v", listed(c), c.Complete())
+	if c.Join(dense); !c.Complete() || len(c.versions) > rows/64+1 || !slices.Equal(listed(c), []int64{0}) || !c.Has(sqlfsm.RowID{Row: 1 - rows}) {
+		t.Errorf("neighbours take %d versions, list %v, and are complete: %v", len(c.versions), listed(c), c.Complete())
+	}
+	if c.Join(scattered); c.Complete() || len(scattered.versions) > groupsMax {
+		t.Errorf("scattered rows take %d versions, and are complete: %v", len(scattered.versions), c.Complete())
 	}
 }
