@@ -163,6 +163,9 @@ func TestLongBlocksSeeOthers(t *testing.T) {
 				sql = statement(step, true, overlaidWrites)
 			case 4:
 				undone := strings.ReplaceAll(statement(step, true, overlaidWrites), "@", "t")
+				if random.IntN(2) == 0 { // The savepoint is older than two forks.
+					undone += "; DECLARE d CURSOR FOR SELECT FROM t FOR UPDATE; DELETE FROM t WHERE mine"
+				}
 				sqltest.Expect(t, block, "SAVEPOINT s; "+undone+"; ROLLBACK TO s; RELEASE s; SELECT 1", "1")
 			case 5: // The next write leaves the workspace to the cursor.
 				sqltest.Expect(t, block, "CLOSE ALL; DECLARE c CURSOR FOR SELECT FROM t FOR UPDATE; SELECT 1", "1")
@@ -200,4 +203,46 @@ var overlaidQueries = []string{
 	"SELECT (min(id), max(id), count(*) FILTER (WHERE word IS NULL)) FROM @",
 	"SELECT sum(a.id * b.k) FROM @ a JOIN @ b ON b.k = a.id % 20 WHERE a.word = $word",
 	"SELECT count(*) FROM (SELECT FROM @ WHERE k = $k AND mine FOR UPDATE) locked",
+}
+
+// Neither a large statement at the beginning of a block, nor DDL of others on other tables, makes each later statement replay the block.
+func TestLargeBlocksAreNotReplayed(t *testing.T) {
+	const (
+		rows, rounds = 20000, 12
+		large        = "SELECT g, repeat('x', 600) FROM generate_series(1, 20000) g"
+		undone       = "SAVEPOINT s; DECLARE c CURSOR FOR SELECT FROM item WHERE id >= @ FOR UPDATE; FETCH c; DELETE FROM item WHERE CURRENT OF c; ROLLBACK TO s; RELEASE s;"
+	)
+	for name, k := range map[string]struct{ first, others, each string }{
+		"COPY":                {"", "", ""},
+		"CREATE TABLE AS":     {"CREATE TABLE made AS " + large, "", ""},
+		"a fork of a file":    {"INSERT INTO bulk " + large, "", "DELETE FROM item WHERE id = -@;"},
+		"a fork undone":       {"INSERT INTO bulk " + large, "", undone},
+		"DDL on other tables": {"INSERT INTO bulk " + large, "CREATE TABLE t@ (n int); ANALYZE t@;", ""},
+	} {
+		node := sqltest.Start(t, 1).Nodes[0]
+		block, other := node.Connect(), node.Connect()
+		must(t, other, `CREATE TABLE bulk (id int PRIMARY KEY, filler text); CREATE TABLE item (id int PRIMARY KEY, n int);
+			INSERT INTO item SELECT g, 0 FROM generate_series(-20, 20) g`)
+		must(t, block, "SET polyreme.workspace_mem = '8MB'")
+		must(t, block, "BEGIN;"+k.first)
+		if k.first == "" {
+			var lines strings.Builder
+			for id := range rows {
+				fmt.Fprintf(&lines, "%d\t%0100d\n", id, id)
+			}
+			if _, err := block.CopyFrom(t.Context(), strings.NewReader(lines.String()), "COPY bulk FROM STDIN"); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for i := 1; i <= rounds; i++ {
+			numbered := strings.NewReplacer("@", fmt.Sprint(i)).Replace
+			must(t, other, numbered(k.others+"UPDATE item SET n = 1 WHERE id IN (@, -@); INSERT INTO item VALUES (100 + @, 10)"))
+			sqltest.Expect(t, block, numbered(k.each+"UPDATE item SET n = n + 1 WHERE id = @; SELECT sum(n) FROM item WHERE id > 0"), fmt.Sprint(12*i))
+		}
+		if replayed := node.Sessions.Traffic.Replayed.Load(); replayed > 0 {
+			t.Errorf("%s: %d changes were written again in %d rounds", name, replayed, rounds)
+		}
+		must(t, block, "COMMIT")
+		sqltest.Expect(t, other, "SELECT sum(n) FROM item WHERE id > 0", fmt.Sprint(12*rounds))
+	}
 }

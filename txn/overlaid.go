@@ -7,7 +7,9 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
+	"polyreme/sqlfsm"
 	"polyreme/txn/overlay"
+	"polyreme/txn/plans"
 )
 
 // A rebase costs about rebaseCost and rebaseCostPerRow for each change of a row, in the units of the planner. A view about doubles the cost of
@@ -53,7 +55,7 @@ func (t *Transaction) layOver(ctx context.Context, p *Portal) error {
 	newest, err := t.node.Store.Reader(ctx)
 	if err != nil {
 		return err
-	} else if newest.Schema != t.space.Schema {
+	} else if !t.sameTables(p.Plan, newest) {
 		newest.Release()
 		return nil
 	}
@@ -61,12 +63,18 @@ func (t *Transaction) layOver(ctx context.Context, p *Portal) error {
 	return nil
 }
 
+// sameTables tells whether the tables of a statement have the definitions that it was planned for, both in the workspace and in a
+// newer snapshot. Others may have changed the rest of the schema.
+func (t *Transaction) sameTables(p *plans.Plan, newer *sqlfsm.Reader) bool {
+	return p.Version == uint64(newer.Schema) && !p.NewerThan(t.space.Schema)
+}
+
 // changedTables returns the tables of a statement that the transaction has changed, and tells whether a view can serve its query.
 // A view has rowids of its own, and only the executor's cursors read it. SQLite keeps the postings of inverted indexes by triggers, and
 // nobody lists their changes.
 func (t *Transaction) changedTables(p *Portal) (changed []*catalog.Relation, fits bool) {
 	st := p.Plan
-	if !t.changed.Complete() || st.Version != uint64(t.space.Schema) || !st.Executable || st.Kind == plan.Copy ||
+	if !t.changed.Complete() || st.NewerThan(t.space.Schema) || !st.Executable || st.Kind == plan.Copy ||
 		p.Cursor || st.NamesCtid || st.ShowsLocal() || st.Effects.Has(effect.Calls|effect.ReadsByCalls|effect.SequenceRows) {
 		return nil, false
 	}

@@ -53,7 +53,7 @@ func (k *locking) renewLocked(chosen []int) (sqlfsm.Renewal, error) {
 
 func (k *locking) renew(rows []int, from *sqlfsm.Reader) (sqlfsm.Renewal, error) {
 	t := k.tx
-	if from == nil || from.Schema != t.space.Schema {
+	if from == nil || !t.sameTables(k.portal.Plan, from) {
 		return sqlfsm.NotRenewable, nil
 	}
 	t.equipLog(t.step(k.portal, script.Check))
