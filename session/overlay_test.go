@@ -81,6 +81,7 @@ func TestLongBlocksImportChanges(t *testing.T) {
 		"a cursor that locks":                   {"DECLARE c CURSOR FOR SELECT n FROM child WHERE id >= @ FOR UPDATE; FETCH c; UPDATE child SET n = 5 WHERE CURRENT OF c; CLOSE c; SELECT n FROM child WHERE id = @", "5"},
 		"a function that reads what is written": {"WITH new AS (INSERT INTO parent VALUES (5000 + @) RETURNING id) SELECT newest() < id FROM new", "t"},
 		"a join":                                {"UPDATE child SET n = child.n + p.id FROM parent p WHERE p.id = @ AND child.id = p.id RETURNING n - @", "1"},
+		"a rollback in each round":              {"SAVEPOINT s; SELECT FROM child WHERE twice(id) = 0 AND id = @; ROLLBACK TO s; RELEASE s; SELECT n FROM child WHERE id = @", "1"},
 		"a rollback":                            {"SAVEPOINT s; SELECT FROM child WHERE twice(id) = 0 AND id = @; ROLLBACK TO s; SELECT twice(n) FROM child WHERE id = @", "2"},
 	} {
 		c := sqltest.Start(t, 1)

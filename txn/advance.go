@@ -37,6 +37,14 @@ func (t *Transaction) advanceAmid(ctx context.Context) error {
 	return t.advance(ctx)
 }
 
+// importAgain comes before a savepoint. ROLLBACK TO also undoes imports, so a loop that fails in each round would import more rows each time.
+func (t *Transaction) importAgain(ctx context.Context) error {
+	if !t.mayImport() || t.space.Index >= t.space.reached || !t.isLong() {
+		return nil
+	}
+	return t.advanceAmid(ctx)
+}
+
 // mayImport tells whether the transaction is of a kind that can import rows at all.
 func (t *Transaction) mayImport() bool {
 	return t.stands() && !t.oneSnapshot() && t.changed.HasAllRows() && len(t.hot.unconfirmed) == 0

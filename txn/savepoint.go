@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 	"polyreme/txn/overlay"
 	"polyreme/txn/script"
 )
@@ -68,6 +69,9 @@ func (t *Transaction) Savepoint(ctx context.Context, name string) error {
 	if err := t.confirm(ctx); err != nil {
 		return err
 	}
+	if err := t.importAgain(ctx); err != nil {
+		return err
+	}
 	if t.space != nil {
 		if err := t.space.Savepoint(len(t.savepoints)); err != nil {
 			return err
@@ -122,9 +126,14 @@ func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 	to := t.savepoints[at].mark
 	undone := t.script.Cut(to.steps)
 	t.changed.Cut(to.changed)
+	var reached raftlog.Index
+	if t.stands() {
+		reached = t.space.Index
+	}
 	t.leaveFork(at)
 	if w := t.space; w != nil { // Else the next statement replays what is left of the script.
 		err := w.RollbackTo(at)
+		w.reached = max(w.reached, reached)
 		if err == nil && script.Deferred(undone) && !script.Deferred(t.script.Steps) {
 			err = w.CheckAtOnce()
 		}

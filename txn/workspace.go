@@ -25,6 +25,7 @@ type space struct {
 	under     environment        // that its functions answer by; the session's has only settings
 	catalog   *catalog.Catalog   // of its state without the transaction's DDL; nil before it is needed
 	imported  int                // rows of others, since it has got its state (advance.go)
+	reached   raftlog.Index      // the newest state that it had before a ROLLBACK TO
 	adopted   int                // seen.adopted when it was opened
 	locals    script.Locals      // that it has, once it is left
 	open      []*resultset.Query // that read it
