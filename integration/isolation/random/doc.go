@@ -1,7 +1,8 @@
 // Package random looks for differences from PostgreSQL that nobody has thought of. It draws schedules of two
 // and three sessions at READ COMMITTED and REPEATABLE READ, and runs each on PostgreSQL and on three nodes in
 // the test's process, every session on a node of its own. The same statements must wait, all must give the same
-// answers, and the same rows must be left. Only the order of rows is not compared.
+// answers, and the same rows must be left. Only the order of rows is not compared. The nodes play each schedule a second time with
+// long blocks, which get the changes of others in other ways than short ones.
 //
 // At SERIALIZABLE Polyreme may refuse and wait where PostgreSQL does not. So there the schedules run on the nodes
 // alone, and PostgreSQL looks for an order of the transactions that have committed, one after the other, in which

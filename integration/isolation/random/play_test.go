@@ -19,12 +19,20 @@ type player struct {
 	watcher *pgconn.PgConn
 	// settle returns when each statement that is under way has its answer, or waits for a lock.
 	settle func(p *player)
+	// long has each block at the default level begin with lengthen.
+	long bool
 
 	pending   []chan string // of each session; nil where no answer is due
 	out       strings.Builder
 	exchanges [][]exchange // of each session
 	rows      []string     // the answers to theme.contents at the end
 }
+
+// A short block is mostly rebased. After lengthen it reads views, renews rows and imports them, which must give the same answers.
+const (
+	ballast  = "CREATE TABLE public.ballast (n int)"
+	lengthen = "INSERT INTO public.ballast SELECT generate_series(1, 200)"
+)
 
 // exchange is a message of a session, and its answer.
 type exchange struct{ sql, answer string }
@@ -70,7 +78,13 @@ func (p *player) send(who int, sql string) {
 	fmt.Fprintf(&p.out, "%c: %s\n", 'a'+who, sql)
 	answer := make(chan string, 1)
 	p.pending[who], p.exchanges[who] = answer, append(p.exchanges[who], exchange{sql: sql})
-	go func() { answer <- execute(p.conns[who], sql) }()
+	go func() {
+		got := execute(p.conns[who], sql)
+		if p.long && sql == "BEGIN" {
+			got += strings.TrimPrefix(execute(p.conns[who], lengthen), "INSERT 0 200")
+		}
+		answer <- got
+	}()
 }
 
 // collect notes the answers that come without another statement.

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -49,7 +50,14 @@ func TestRandomSchedules(t *testing.T) {
 	}
 	eachTheme(t, func(t *testing.T, th *theme) {
 		waits := 0
-		for i, p := range onCluster(t, th, generate, "READ COMMITTED") {
+		var short, long []*player
+		var playing sync.WaitGroup
+		playing.Go(func() { t.Run("long", func(t *testing.T) { long = onCluster(t, th, generate, "READ COMMITTED", true) }) })
+		t.Run("short", func(t *testing.T) { short = onCluster(t, th, generate, "READ COMMITTED", false) })
+		if playing.Wait(); len(short) != len(long) {
+			t.Fatal("not all schedules were played")
+		}
+		for i, p := range short {
 			seed := *from + uint64(i)
 			s := generate(th, seed)
 			got, want := p.out.String(), onPostgres(t, s)
@@ -58,6 +66,8 @@ func TestRandomSchedules(t *testing.T) {
 			}
 			if got != want {
 				t.Errorf("seed %d:\n%s", seed, difference(got, want))
+			} else if got = long[i].out.String(); got != want {
+				t.Errorf("seed %d, with long blocks:\n%s", seed, difference(got, want))
 			}
 			waits += strings.Count(want, "(waits)")
 		}
@@ -81,7 +91,7 @@ func eachTheme(t *testing.T, test func(*testing.T, *theme), more ...string) {
 }
 
 // onCluster plays a schedule for each seed, with a default level of isolation, and returns the players.
-func onCluster(t *testing.T, th *theme, draw func(*theme, uint64) *schedule, level string) (played []*player) {
+func onCluster(t *testing.T, th *theme, draw func(*theme, uint64) *schedule, level string, long bool) (played []*player) {
 	synctest.Test(t, func(t *testing.T) {
 		var conns []*pgconn.PgConn
 		nodes := sqltest.Start(t, sessionsMax).Nodes
@@ -91,9 +101,10 @@ func onCluster(t *testing.T, th *theme, draw func(*theme, uint64) *schedule, lev
 		for _, conn := range conns[:sessionsMax] {
 			must(t, conn, "SET default_transaction_isolation = '"+level+"'")
 		}
+		must(t, conns[0], ballast)
 		for seed := *from; seed < *from+*seeds; seed++ {
 			first := int(seed % sessionsMax) // which session is on the leader changes
-			p := &player{t: t, watcher: conns[sessionsMax], conns: slices.Concat(conns[first:sessionsMax], conns[:first])}
+			p := &player{t: t, long: long, watcher: conns[sessionsMax], conns: slices.Concat(conns[first:sessionsMax], conns[:first])}
 			p.settle = func(*player) { time.Sleep(waitsAfter) }
 			p.play(draw(th, seed))
 			played = append(played, p)
