@@ -57,6 +57,7 @@ func (s *Session) lockNamed(ctx context.Context, name *ast.RangeVar, wait locks.
 		var items []locks.Item
 		if err := s.client.LookUp(ctx, cat, func(cat *catalog.Catalog) (err error) {
 			if rel, err = s.resolve(cat, name); err == nil {
+				s.client.NoteUse(rel)
 				items, err = needs(cat, rel)
 			}
 			return err

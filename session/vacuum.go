@@ -295,6 +295,7 @@ var sharedCatalogs = []string{
 // visit takes the lock of a table and returns it as it is then, nil where it is skipped. Only of one that
 // the statement names the client is told so.
 func (v *vacuuming) visit(ctx context.Context, table *catalog.Relation, named bool) (*catalog.Relation, error) {
+	v.client.NoteUse(table)
 	if v.parallel && table.IsTemporary() && len(table.Indexes) > 1 {
 		v.notice(warning(pgerr.Warning, "disabling parallel option of vacuum on \"%s\" --- cannot vacuum temporary tables in parallel", table.Name), v.reply)
 	}

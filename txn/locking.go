@@ -22,6 +22,7 @@ import (
 // portal gets another plan, and the locks of that. The children and partitions that it needs come last. While
 // it waits for one of them it keeps those that it has found, as in PostgreSQL.
 func (c *Client) Admit(ctx context.Context, p *Portal) error {
+	c.notePlan(p.Plan)
 	for p.Plan.ForPart == 0 && p.Plan.ForCall == 0 && len(p.Plan.TableLocks) > 0 {
 		was := p.Plan
 		_, free := c.locks.Try(was.TableLocks)

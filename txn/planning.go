@@ -119,6 +119,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 	p.Private = c.tx != nil && c.tx.schema() == cat.Replicated()
 	p.Meaning, p.Settings, p.Literals = c.Meaning(literals), c.settings, literals
 	p.ByExecutor, p.Families, p.Gone, p.Replica = under.ByExecutor, under.Families, under.Gone, under.Replica
+	c.notePlan(p)
 	return p, nil
 }
 

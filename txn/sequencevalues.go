@@ -319,6 +319,7 @@ func (q querySequences) SetValue(uint32, int64, bool) error {
 }
 
 func (q querySequences) CurrentValue(oid uint32) (int64, error) {
+	q.noteSequence(oid)
 	if v, ok := q.drawn.values[oid]; ok {
 		return v, nil
 	}
@@ -340,6 +341,7 @@ func (q querySequences) LastValue() (int64, error) {
 			return 0, r.Object().Denied()
 		}
 	}
+	q.noteSequence(q.drawn.last)
 	return q.drawn.values[q.drawn.last], nil
 }
 
@@ -358,6 +360,7 @@ func (t *Transaction) drawingState() *local.State {
 
 // moveLocal calls move for nextval or setval of a local sequence, unless the step has run before. called tells that currval is to give the value.
 func (t *Transaction) moveLocal(oid uint32, called bool, move func() (int64, error)) (int64, error) {
+	t.noteSequence(oid)
 	if t.current == nil {
 		return 0, errDrawsHere()
 	}

@@ -64,6 +64,24 @@ func (c *Client) ownTemporary(ctx context.Context) error {
 	return nil
 }
 
+// NoteUse notes that the transaction uses a relation, which may be nil, without a plan that names it. PREPARE TRANSACTION is refused
+// after any use of a temporary one.
+func (c *Client) NoteUse(r *catalog.Relation) {
+	if c.tx != nil && r != nil && r.IsTemporary() {
+		c.tx.script.UsedTemporary = true
+	}
+}
+
+// notePlan is NoteUse for all that a statement names.
+func (c *Client) notePlan(p *plans.Plan) {
+	if t := c.tx; t != nil && c.temporary.number != 0 {
+		t.script.UsedTemporary = t.script.UsedTemporary || p.UsesTemporary()
+	}
+}
+
+// noteSequence is NoteUse for a sequence that may be a local one.
+func (c *Client) noteSequence(oid uint32) { c.NoteUse(c.localState().Relations().Relation(oid)) }
+
 // DropTemporary drops the temporary relations of the session, as a transaction of
 // its own.
 func (c *Client) DropTemporary(ctx context.Context) error {

@@ -24,6 +24,12 @@ func (p *Plan) NeedsLocal() bool {
 	return p.NamesLocal || p.ShowsLocal() || p.Catalog.Local().HasRelations() && p.Effects.Has(effect.ReadsByCalls)
 }
 
+// UsesTemporary tells whether the statement reads, writes or defines a temporary object, be that local or replicated.
+func (p *Plan) UsesTemporary() bool {
+	return p.Temporary || p.NamesLocal || p.IsLocal() || p.DefinesTemporary() ||
+		slices.ContainsFunc(p.ReadsRelations, p.Catalog.IsTemporary) || slices.ContainsFunc(p.DrawsFrom, p.Catalog.IsTemporary)
+}
+
 // needLocks returns the locks that keep others from dropping what the local relations need, for a statement that uses or defines one.
 func (p *Plan) needLocks() (items []locks.Item) {
 	if !p.NamesLocal && !p.IsLocal() {

@@ -28,6 +28,9 @@ type Script struct {
 	// Committed is the state of the session's local relations before the first step.
 	Committed *local.State
 
+	// UsedTemporary tells that the transaction has used a temporary object, also in steps that are undone.
+	UsedTemporary bool
+
 	// Ending follows all other operations of the entry.
 	Ending []raftlog.Operation
 	// Replaced is nil unless COMMIT has sent tables ahead.
@@ -241,9 +244,9 @@ func (t *Script) Prepare(op raftlog.Operation, listens bool) error {
 		return pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has executed LISTEN, UNLISTEN, or NOTIFY")
 	case slices.ContainsFunc(t.Steps, func(st *Step) bool { return len(st.Operations) == 1 && st.Operations[0].Kind == raftlog.OpMessage }):
 		return pgerr.Unsupported("cannot PREPARE a transaction that has emitted a message")
-	case slices.ContainsFunc(t.Steps, func(st *Step) bool { return st.Plan.Temporary || st.Plan.DefinesTemporary() }):
+	case t.UsedTemporary:
 		return pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has operated on temporary objects")
-	case slices.ContainsFunc(t.Steps, func(st *Step) bool { return st.Plan.Kind == plan.Schema || st.Plan.Clears }):
+	case slices.ContainsFunc(t.Steps, func(st *Step) bool { return (st.Plan.Kind == plan.Schema || st.Plan.Clears) && !st.Local() }):
 		return pgerr.Unsupported("cannot PREPARE a transaction that has changed the schema or truncated a table")
 	}
 	t.Ending = []raftlog.Operation{op}
