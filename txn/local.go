@@ -273,12 +273,15 @@ func (t *Transaction) changeLocal(ctx context.Context, st *plan.Statement, cat *
 
 // keepLocal gives the session what the transaction has sealed, if that has committed. Its workspaces must be closed.
 func (t *Transaction) keepLocal(committed bool) {
+	defines := t.sealed.state.Relations() != t.locals.state.Relations()
 	if committed {
 		if t.locals.state = t.sealed.state; t.sealed.pages != nil {
 			t.sealed.pages.Keep()
 		}
 	}
-	t.unpinUnneeded()
+	if defines {
+		t.unpinUnneeded()
+	}
 	if t.sealed.pages.Discard(); !t.locals.state.Relations().HasRelations() {
 		t.locals.pages.Close()
 		t.locals.pages = nil

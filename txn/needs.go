@@ -26,14 +26,12 @@ func (c *Client) pinNeeds(ctx context.Context, l *catalog.Local) error {
 	return c.lockError(ctx, g)
 }
 
-// unpinUnneeded gives up the pins that the session's local relations do not need.
+// unpinUnneeded keeps only the pins of what the session's committed local relations need.
 func (c *Client) unpinUnneeded() {
-	pins, needs := c.locals.pins, c.locals.state.Relations().Needs()
-	if len(needs) == 0 {
-		pins.Release(0)
-	} else if len(pins.Items()) > len(needs) {
-		kept := plans.Pins(needs, locks.ForKeyShare)
-		pins.Drop(0, func(it locks.Item) bool { return !slices.Contains(kept, it) })
+	if kept := plans.Pins(c.locals.state.Relations().Needs(), locks.ForKeyShare); len(kept) == 0 {
+		c.locals.pins.Release(0)
+	} else {
+		c.locals.pins.Drop(0, func(it locks.Item) bool { return !slices.Contains(kept, it) })
 	}
 }
 
@@ -44,11 +42,7 @@ func (c *Client) checkPins(ctx context.Context, r plan.Restriction) error {
 		return nil
 	}
 	g := c.askPins(ctx, locks.Request{Items: plans.Pins(r.Objects, locks.ForUpdate), Wait: locks.Fail})
-	if len(c.locals.state.Relations().Needs()) == 0 {
-		c.locals.pins.Release(0)
-	} else {
-		c.locals.pins.Drop(0, func(it locks.Item) bool { return it.Mode == locks.ForUpdate })
-	}
+	c.unpinUnneeded()
 	if g.Outcome == locks.Busy {
 		return new(*r.Refusal)
 	}
