@@ -41,10 +41,11 @@ func (c *Client) checkPins(ctx context.Context, r plan.Restriction) error {
 	if len(r.Objects) == 0 {
 		return nil
 	}
-	g := c.askPins(ctx, locks.Request{Items: plans.Pins(r.Objects, locks.ForUpdate), Wait: locks.Fail})
+	pins := plans.Pins(r.Objects, locks.ForUpdate)
+	g := c.askPins(ctx, locks.Request{Items: pins, Wait: locks.Fail})
 	c.unpinUnneeded()
 	if g.Outcome == locks.Busy {
-		return new(*r.Refusal)
+		return new(*r.Refusals[max(slices.Index(pins, g.Missed), 0)])
 	}
 	return c.lockError(ctx, g)
 }
@@ -91,7 +92,7 @@ func (c *Client) followNeeds(ctx context.Context) error {
 		}
 		return c.tx.changeLocal(ctx, st, in)
 	}
-	if gone := slices.DeleteFunc(slices.Clone(l.Needs()), func(n catalog.Named) bool { return !cat.Lacks(n) }); len(gone) > 0 {
+	if gone := slices.DeleteFunc(slices.Clone(l.Needs()), func(n catalog.Need) bool { return !cat.Lacks(n) }); len(gone) > 0 {
 		var st *plan.Statement
 		earlier := l.Followed().With(l)
 		st, failure = plan.FollowDrops(earlier, gone)

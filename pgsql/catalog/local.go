@@ -21,7 +21,7 @@ type Local struct {
 	relations map[uint32]*Relation // without indexes
 	comments  map[uint32][]comment // on these and their parts
 	grants    map[uint32][]grant
-	needs     []Named
+	needs     []Need
 	followed  *Catalog
 	last      *Catalog // that With has made of it
 }

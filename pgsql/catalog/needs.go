@@ -10,12 +10,17 @@ import (
 
 // What local relations need
 //
-// A local relation may use types, functions, sequences, extensions and entities of the replicated catalog. Its definition names them by
+// A local relation may use types, functions, sequences, extensions, entities and roles of the replicated catalog. Its definition names them by
 // their OIDs, and its stored values stay right whatever ALTER does to them. That is not so for other relations: a view names its
 // tables by their names, and a stored row value has the attributes of its type with it. So a relation that uses one of those is replicated.
 
+// Need is an object of the replicated catalog that a local relation uses.
+type Need struct {
+	Class, OID uint32
+}
+
 // Needs returns the objects of the replicated catalog that the local relations use.
-func (l *Local) Needs() []Named {
+func (l *Local) Needs() []Need {
 	if l == nil {
 		return nil
 	}
@@ -31,17 +36,17 @@ func (l *Local) Follow(later *Catalog) {
 }
 
 // Lacks tells whether the catalog does not have an object that a local relation may need.
-func (c *Catalog) Lacks(n Named) bool { return !c.exists(n.Class, n.OID) && c.extensions[n.OID] == nil }
+func (c *Catalog) Lacks(n Need) bool { return !c.exists(n.Class, n.OID) && c.extensions[n.OID] == nil }
 
 // DroppedNeeds returns those of the objects that the Edit drops which a local relation of another session may need.
-func (e *Edit) DroppedNeeds() (dropped []Named) {
+func (e *Edit) DroppedNeeds() (dropped []Need) {
 	for _, r := range e.Rewrites() {
 		switch {
 		case !r.Deletes, r.Class == PgNamespaceOID, r.Class == PgAuthIDOID, r.Class == PgDatabaseOID:
 		case r.Class == PgClassOID && e.base.Sequence(r.OID) == nil:
 		case r.Class == PgTypeOID && (e.base.Composite(types.OID(r.OID)) != nil || e.base.types.get(types.OID(r.OID)) != e.base.Declared(types.OID(r.OID))):
 		default:
-			dropped = append(dropped, Named{Class: r.Class, OID: r.OID})
+			dropped = append(dropped, Need{Class: r.Class, OID: r.OID})
 		}
 	}
 	return dropped
@@ -51,22 +56,25 @@ func (e *Edit) DroppedNeeds() (dropped []Named) {
 type needList struct {
 	cat     *Catalog
 	isLocal func(relation uint32) bool
-	needs   []Named
+	needs   []Need
 	tied    bool // one of the relations uses what no local one can
 }
 
-func (n *needList) sorted() []Named {
-	slices.SortFunc(n.needs, func(a, b Named) int { return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.OID, b.OID)) })
+func (n *needList) sorted() []Need {
+	slices.SortFunc(n.needs, func(a, b Need) int { return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.OID, b.OID)) })
 	return slices.Compact(n.needs)
 }
 
 func (n *needList) relation(r *Relation) {
 	n.tied = n.tied || r.Foreign != nil || r.OfType+r.Tablespace+r.Method != 0
+	if r.On() == 0 {
+		n.shared(PgAuthIDOID, r.Owner)
+	}
 	for _, oid := range slices.Concat(r.uses(n.cat), r.Parents) {
 		switch used := n.cat.RelationByOID(oid); {
 		case used == nil, used.System, n.isLocal(oid):
 		case used.Sequence != nil && r.View == nil:
-			n.needs = append(n.needs, Named{Class: PgClassOID, OID: oid})
+			n.needs = append(n.needs, Need{Class: PgClassOID, OID: oid})
 		default:
 			n.tied = true
 		}
@@ -140,7 +148,7 @@ func (n *needList) declared(oid types.OID) {
 	case t.Extension != 0:
 		n.extension(n.cat.ExtensionByOID(t.Extension))
 	default:
-		n.needs = append(n.needs, Named{Class: PgTypeOID, OID: uint32(t.OID)})
+		n.needs = append(n.needs, Need{Class: PgTypeOID, OID: uint32(t.OID)})
 	}
 }
 
@@ -148,7 +156,7 @@ func (n *needList) function(oid uint32) {
 	if f := n.cat.Function(oid); f != nil && f.Extension != 0 {
 		n.extension(n.cat.ExtensionByOID(f.Extension))
 	} else if f != nil {
-		n.needs = append(n.needs, Named{Class: PgProcOID, OID: oid})
+		n.needs = append(n.needs, Need{Class: PgProcOID, OID: oid})
 	}
 }
 
@@ -162,12 +170,19 @@ func (n *needList) operator(oid uint32) {
 // entity adds nothing for an object that every database has.
 func (n *needList) entity(oid uint32) {
 	if x := n.cat.Entity(oid); x != nil {
-		n.needs = append(n.needs, Named{Class: x.Class, OID: oid})
+		n.needs = append(n.needs, Need{Class: x.Class, OID: oid})
+	}
+}
+
+// shared adds an object that all databases share, if somebody can drop it.
+func (n *needList) shared(class, oid uint32) {
+	if oid >= FirstUserOID && n.cat.exists(class, oid) {
+		n.needs = append(n.needs, Need{Class: class, OID: oid})
 	}
 }
 
 func (n *needList) extension(x *Extension) {
 	if x != nil {
-		n.needs = append(n.needs, Named{Class: PgExtensionOID, OID: x.OID})
+		n.needs = append(n.needs, Need{Class: PgExtensionOID, OID: x.OID})
 	}
 }

@@ -48,7 +48,7 @@ func Replicate(what *Replica, opt lookup.Options) (*Statement, error) {
 
 // FollowDrops plans what happens to the local relations of a catalog when some objects that they need are dropped with CASCADE. It returns
 // nil where nothing does.
-func FollowDrops(cat *catalog.Catalog, gone []catalog.Named) (*Statement, error) {
+func FollowDrops(cat *catalog.Catalog, gone []catalog.Need) (*Statement, error) {
 	return planLocal(cat, func(d *ddl.Planner) *ddl.Change { return d.FollowDrops(gone) })
 }
 

@@ -47,7 +47,7 @@ func (p *Plan) needLocks() (items []locks.Item) {
 
 // Pins returns the pins of some objects in a mode. A pin is the lock of a row that the object's system catalog does not have, so only
 // those meet it who ask for it.
-func Pins(objects []catalog.Named, m locks.Mode) []locks.Item {
+func Pins(objects []catalog.Need, m locks.Mode) []locks.Item {
 	items := make([]locks.Item, len(objects))
 	for i, o := range objects {
 		items[i] = locks.OnRow(o.Class, -int64(o.OID), m)

@@ -60,8 +60,9 @@ func (d *Planner) Finish() *Change {
 			c.Ops = append(c.Ops, emit.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets})
 		}
 		if c.Rewrites = d.Edit.Rewrites(); d.restricted != nil {
-			c.Restriction = Restriction{d.Edit.DroppedNeeds(), d.restricted}
+			d.Restrict(d.restricted, d.Edit.DroppedNeeds()...)
 		}
+		c.Restriction = d.restriction
 	}
 	c.Ops = append(c.Ops, d.ops...)
 	c.Changed, c.Refiled = d.Edit.Changed(), d.refiled

@@ -52,24 +52,32 @@ func (d *Planner) Replicate(what *Replica) *Change {
 	return d.Finish()
 }
 
-// Restriction is about a statement that drops objects without CASCADE. It must fail if local relations of other sessions need one of them.
+// Restriction has the objects that a statement takes away without CASCADE. It must fail if local relations of other sessions need one of them.
 type Restriction struct {
-	Objects []catalog.Named
-	Refusal *pgerr.Error
+	Objects  []catalog.Need
+	Refusals []*pgerr.Error // one for each of Objects
+}
+
+// Restrict has the statement fail with an error if a local relation of another session needs one of some objects.
+func (d *Planner) Restrict(refusal *pgerr.Error, objects ...catalog.Need) {
+	for _, o := range objects {
+		d.restriction.Objects, d.restriction.Refusals = append(d.restriction.Objects, o), append(d.restriction.Refusals, refusal)
+	}
 }
 
 // FollowDrops plans what DROP … CASCADE of some objects does to the local relations. The catalog is an earlier one, which still has these
 // objects. It returns nil where nothing changes.
-func (d *Planner) FollowDrops(gone []catalog.Named) *Change {
+func (d *Planner) FollowDrops(gone []catalog.Need) *Change {
 	cat, drop := d.names.Catalog, newDropper(d, ast.Cascade)
 	for _, n := range gone {
 		switch n.Class {
+		case catalog.PgAuthIDOID: // Its OID is not given again.
 		case catalog.PgClassOID:
 			drop.defaultsOf(cat.RelationByOID(n.OID), "", func(*catalog.Relation, *catalog.Column) bool { return false })
 		case catalog.PgExtensionOID:
 			drop.dropExtension(cat.ExtensionByOID(n.OID))
 		default:
-			drop.collect(d.rootOf(n))
+			drop.collect(d.rootOf(catalog.Named{Class: n.Class, OID: n.OID}))
 		}
 	}
 	d.Edit.KeepLocal()

@@ -28,7 +28,9 @@ type Planner struct {
 
 	named      []catalog.Address // the objects that DROP names
 	commented  catalog.Address   // that of COMMENT
-	restricted *pgerr.Error      // Restriction.Refusal of a statement that drops without CASCADE, else nil
+	restricted *pgerr.Error      // the refusal of a statement that drops without CASCADE, else nil
+
+	restriction Restriction // what Restrict has collected
 
 	// materialized is the view whose rows the table has that is created, or nil.
 	materialized *catalog.View
