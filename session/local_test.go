@@ -21,6 +21,7 @@ func TestLocalTablesStayOutOfTheLog(t *testing.T) {
 		CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
 		CREATE TABLE rich (id serial PRIMARY KEY, m mood DEFAULT 'sad', s small CHECK (twice(s) > 0), c citext UNIQUE, w text COLLATE plain);
 		CREATE INDEX ON rich (twice(s)); COMMENT ON COLUMN rich.m IS 'a mood'; ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO reader`, "")
+	sqltest.Expect(t, other, "CREATE TABLESPACE fast LOCATION '/fast'", "")
 	sqltest.Expect(t, own, "CREATE TEMP TABLE first (n int)", "") // The node reserves some OIDs.
 	var entries atomic.Int64
 	c.Watch(func(*raftlog.Entry) { entries.Add(1) })
@@ -38,6 +39,7 @@ func TestLocalTablesStayOutOfTheLog(t *testing.T) {
 		"INSERT INTO child VALUES (1, '[1,2)')", "DELETE FROM copy", "CREATE TEMP VIEW joined AS SELECT * FROM copy JOIN child USING (id)", "TABLE joined",
 		"CREATE POLICY few ON copy USING (s < 5)", "CREATE RULE never AS ON UPDATE TO child DO INSTEAD NOTHING", "ALTER TABLE copy RENAME TO renamed",
 		"CREATE TEMP TABLE parted (m mood) PARTITION BY LIST (m)", "CREATE TEMP TABLE part PARTITION OF parted DEFAULT", "INSERT INTO parted VALUES ('sad')",
+		"CREATE TEMP TABLE placed (n int) TABLESPACE fast", "CREATE INDEX ON t (word) TABLESPACE fast", "ALTER TABLE t SET TABLESPACE fast",
 		"DISCARD TEMP", "CREATE TEMP TABLE t (LIKE kept)",
 	} {
 		if got := sqltest.Run(own, sql); strings.HasPrefix(got, "ERROR") || entries.Swap(0) > 0 {

@@ -10,7 +10,7 @@ import (
 
 // What local relations need
 //
-// A local relation may use types, functions, sequences, extensions, entities and roles of the replicated catalog. Its definition names them by
+// A local relation may use types, functions, sequences, extensions, entities, roles and tablespaces of the replicated catalog. Its definition names them by
 // their OIDs, and its stored values stay right whatever ALTER does to them. That is not so for other relations: a view names its
 // tables by their names, and a stored row value has the attributes of its type with it. So a relation that uses one of those is replicated.
 
@@ -66,7 +66,8 @@ func (n *needList) sorted() []Need {
 }
 
 func (n *needList) relation(r *Relation) {
-	n.tied = n.tied || r.Foreign != nil || r.OfType+r.Tablespace+r.Method != 0
+	n.tied = n.tied || r.Foreign != nil || r.OfType+r.Method != 0
+	n.shared(PgTablespaceOID, r.Tablespace)
 	if r.On() == 0 {
 		n.shared(PgAuthIDOID, r.Owner)
 	}
@@ -105,7 +106,8 @@ func (n *needList) relation(r *Relation) {
 }
 
 func (n *needList) index(i *Index) {
-	n.tied = n.tied || i.Tablespace != 0 || i.Unbuilt
+	n.tied = n.tied || i.Unbuilt
+	n.shared(PgTablespaceOID, i.Tablespace)
 	n.text(i.Where)
 	for _, key := range i.Columns {
 		n.declared(key.Type)

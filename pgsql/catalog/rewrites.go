@@ -98,6 +98,7 @@ func (e *Edit) Rewrites() []Rewrite {
 		}
 		all = appendRewrites(all, PgAuthIDOID, e.base.Roles, e.shared.Roles, func(r Role) uint32 { return r.OID })
 		all = appendRewrites(all, PgDatabaseOID, e.base.Databases, e.shared.Databases, func(d Database) uint32 { return d.OID })
+		all = appendRewrites(all, PgTablespaceOID, e.base.Tablespaces, e.shared.Tablespaces, func(t Tablespace) uint32 { return t.OID })
 	}
 	slices.SortStableFunc(all, func(a, b Rewrite) int { return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.OID, b.OID)) })
 	return slices.Compact(all)

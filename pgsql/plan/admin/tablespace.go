@@ -81,9 +81,14 @@ func (p Planner) dropTablespace(s *ast.DropStmt) *ddl.Change {
 		p.deny("permission denied for tablespace %s", name)
 	}
 	p.names.Check(-1, CheckEmpty(p.names.Catalog, p.names.Options.SearchPath, &t))
+	p.ddl.Restrict(errNotEmpty(&t), catalog.Need{Class: catalog.PgTablespaceOID, OID: t.OID})
 	shared.Tablespaces = slices.DeleteFunc(shared.Tablespaces, func(other catalog.Tablespace) bool { return other.OID == t.OID })
 	p.comment(catalog.PgTablespaceOID, t.OID, "")
 	return p.ddl.Finish()
+}
+
+func errNotEmpty(t *catalog.Tablespace) *pgerr.Error {
+	return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "tablespace \"%s\" is not empty", t.Name)
 }
 
 // CheckEmpty tells why a database, or what it has, keeps a tablespace from being dropped.
@@ -100,7 +105,7 @@ func CheckEmpty(cat *catalog.Catalog, path []string, t *catalog.Tablespace) erro
 		return pgerr.New(pgerr.DependentObjectsStillExist, "tablespace \"%s\" cannot be dropped because some objects depend on it", t.Name).
 			WithDetail("%s", strings.Join(partitioned, "\n"))
 	case inside != nil || slices.ContainsFunc(cat.Databases, func(d catalog.Database) bool { return d.Tablespace == t.OID }):
-		return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "tablespace \"%s\" is not empty", t.Name)
+		return errNotEmpty(t)
 	}
 	return nil
 }
