@@ -40,6 +40,7 @@ func TestLocalTablesStayOutOfTheLog(t *testing.T) {
 		"CREATE POLICY few ON copy USING (s < 5)", "CREATE RULE never AS ON UPDATE TO child DO INSTEAD NOTHING", "ALTER TABLE copy RENAME TO renamed",
 		"CREATE TEMP TABLE parted (m mood) PARTITION BY LIST (m)", "CREATE TEMP TABLE part PARTITION OF parted DEFAULT", "INSERT INTO parted VALUES ('sad')",
 		"CREATE TEMP TABLE placed (n int) TABLESPACE fast", "CREATE INDEX ON t (word) TABLESPACE fast", "ALTER TABLE t SET TABLESPACE fast",
+		"INSERT INTO placed VALUES (0)", "ALTER TABLE placed ADD CHECK (n > 0) NOT VALID, ADD FOREIGN KEY (n) REFERENCES t NOT VALID",
 		"DISCARD TEMP", "CREATE TEMP TABLE t (LIKE kept)",
 	} {
 		if got := sqltest.Run(own, sql); strings.HasPrefix(got, "ERROR") || entries.Swap(0) > 0 {
@@ -150,4 +151,21 @@ func TestPinsOfLocalTables(t *testing.T) {
 	sqltest.Expect(t, other, "DROP TYPE mood", "ERROR 2BP01")
 	sqltest.Expect(t, own, "DISCARD ALL", "")
 	sqltest.Expect(t, other, "DROP TYPE mood", "")
+}
+
+// Rows that violate a check are replicated like all others, also if they go ahead of their entry. The checks hold for later rows.
+func TestLocalTablesTakeInvalidRowsAlong(t *testing.T) {
+	for _, rows := range []string{"1", "20000"} {
+		c := sqltest.Start(t, 2)
+		own, other := c.Nodes[1].Connect(), c.Nodes[0].Connect()
+		sqltest.Expect(t, own, "CREATE DOMAIN small AS int; CREATE TYPE pair AS (a int); SET polyreme.workspace_mem = '8MB'", "")
+		sqltest.Expect(t, own, "CREATE TEMP TABLE mine AS SELECT 0 AS n, 10::small AS s, repeat('w', 1000) AS w FROM generate_series(1, "+rows+")", "")
+		sqltest.Expect(t, other, "ALTER DOMAIN small ADD CHECK (VALUE < 10) NOT VALID", "")
+		sqltest.Expect(t, own, "ALTER TABLE mine ADD CHECK (n > 0) NOT VALID", "")
+		sqltest.Expect(t, own, "ALTER TABLE mine ADD p pair", "")
+		sqltest.Expect(t, other, "SELECT count(*) FROM pg_class WHERE relname = 'mine'", "1")
+		sqltest.Expect(t, own, "INSERT INTO mine VALUES (0, 1)", "ERROR 23514")
+		sqltest.Expect(t, own, "INSERT INTO mine VALUES (1, 10)", "ERROR 23514")
+		sqltest.Expect(t, own, "SELECT count(*) FROM mine", rows)
+	}
 }

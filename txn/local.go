@@ -328,23 +328,33 @@ func (t *Transaction) replicate(ctx context.Context, p *Portal, all bool) (err e
 			return err
 		}
 	}
-	cat, err := t.Catalog(ctx)
+	creation, err := t.writeReplica(ctx, what)
 	if err != nil {
 		return err
 	}
-	creation := &Portal{}
-	if creation.Plan, err = t.planWith(ctx, ast.RawStmt{}, "", nil, plans.Circumstances{Catalog: cat, Literals: t.settings, Replica: what}); err != nil {
-		return err
-	} else if _, err := t.writeNow(ctx, creation); err != nil {
-		return err
-	}
-	rows.Plan, rows.Catalog = creation.Plan.WithoutKeys(), t.withLocal(t.schema()) // A row may come before the one that it refers to.
+	rows.Plan, rows.Catalog = creation.WithoutKeys(), t.withLocal(t.schema()) // A row may come before the one that it refers to.
 	rows.Open = t.space.Conn.DeferredForeignKeys()
 	if err := t.tryStep(ctx, rows); err != nil {
 		return err
 	}
-	t.push(rows)
-	return nil
+	if t.push(rows); all {
+		_, err = t.writeReplica(ctx, &plan.Replica{Local: what.Local, Filled: true})
+	}
+	return err
+}
+
+// writeReplica runs the DDL that plan.Replicate gives, and returns its plan.
+func (t *Transaction) writeReplica(ctx context.Context, what *plan.Replica) (*plans.Plan, error) {
+	cat, err := t.Catalog(ctx)
+	if err != nil {
+		return nil, err
+	}
+	p := &Portal{}
+	p.Plan, err = t.planWith(ctx, ast.RawStmt{}, "", nil, plans.Circumstances{Catalog: cat, Literals: t.settings, Replica: what})
+	if err == nil && len(p.Plan.Ops) > 0 {
+		_, err = t.writeNow(ctx, p)
+	}
+	return p.Plan, err
 }
 
 // takeLocalRows gives a step the insertion of all rows of the local tables, and adds one that drops all local relations.

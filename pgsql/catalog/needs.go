@@ -86,8 +86,7 @@ func (n *needList) relation(r *Relation) {
 		n.entity(c.Collation)
 		n.text(c.Default)
 	}
-	for k := range r.AllConstraints { // Its rows could not be replicated later if they violate a constraint.
-		n.tied = n.tied || (k.Kind == Check || k.Kind == ForeignKey || k.Kind == NotNull) && !k.Validated
+	for k := range r.AllConstraints {
 		n.text(k.Expr)
 	}
 	for _, i := range r.Indexes {

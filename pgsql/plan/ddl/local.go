@@ -35,20 +35,49 @@ type Replica struct {
 	Local     *catalog.Local
 	All       bool                      // otherwise it gives only their schema
 	Sequences []catalog.SequenceRestart // the states of its sequences
+	Filled    bool                      // the tables have been made and have their rows, so only their remaining checks are due
 }
 
-// Replicate plans the creation of these objects, with empty tables.
+// Replicate plans the creation of these objects, with empty tables that take all rows of the local ones. With Filled it plans their full definitions.
 func (d *Planner) Replicate(what *Replica) *Change {
+	d.names.Temporary = "" // Otherwise the relations would be local again.
+	if what.Filled {
+		return d.enforceChecks(what.Local)
+	}
 	for _, r := range d.Edit.Replicate(what.Local, what.All) {
 		if r.Stored() {
-			d.AddSQL(d.tableSQL(r, r.Physical))
+			d.AddSQL(d.tableSQL(lenient(r), r.Physical))
 			d.createIndexes(r)
 		}
 	}
 	for _, s := range what.Sequences {
 		d.Edit.RestartSequence(s.Sequence, s.Value, s.Called)
 	}
-	d.names.Temporary = "" // Otherwise the relations would be local again.
+	return d.Finish()
+}
+
+// lenient returns a local table without the checks that its rows may violate. Those of domains are among them, because
+// ALTER DOMAIN of another session does not see these rows.
+func lenient(r *catalog.Relation) *catalog.Relation {
+	r = onlyValid(r)
+	r.Columns = slices.Clone(r.Columns)
+	for i, c := range r.Columns {
+		r.Columns[i] = new(*c)
+		r.Columns[i].Domain = 0
+	}
+	return r
+}
+
+// enforceChecks gives the replicas of some local tables what lenient has left out.
+func (d *Planner) enforceChecks(l *catalog.Local) *Change {
+	for _, r := range l.Relations() {
+		if r.Stored() && d.tableSQL(lenient(r), r.Physical) != d.tableSQL(r, r.Physical) {
+			d.add(d.defineOp(d.Edit.Relation(r.OID), r.Physical))
+		}
+	}
+	if d.ops == nil {
+		return d.Nothing()
+	}
 	return d.Finish()
 }
 

@@ -88,10 +88,7 @@ func (t *alteration) rebuild() {
 	}
 	t.r.Versioned = t.names.Options.Format.Has(raftlog.RowVersions)
 	name := "n" + strings.TrimPrefix(t.r.Physical, "t")
-	valid := *t.r // the rows may violate the others
-	valid.Constraints = slices.DeleteFunc(slices.Clone(t.r.Constraints), func(k *catalog.Constraint) bool { return !k.Validated })
-	valid.NotNulls = nil
-	t.AddSQL(t.tableSQL(&valid, name))
+	t.AddSQL(t.tableSQL(onlyValid(t.r), name))
 	t.add(emit.Op{SQL: t.copySQL(name), Verb: emit.VerbFirst, Builds: t.r.Physical})
 	if itself {
 		t.add(emit.Op{Step: emit.CheckKeys})
@@ -102,6 +99,14 @@ func (t *alteration) rebuild() {
 	for _, check := range t.later {
 		t.AddSQL(check)
 	}
+}
+
+// onlyValid returns a copy of a table without the constraints that are NOT VALID, which its rows may violate.
+func onlyValid(r *catalog.Relation) *catalog.Relation {
+	valid := *r
+	valid.Constraints = slices.DeleteFunc(slices.Clone(r.Constraints), func(k *catalog.Constraint) bool { return !k.Validated })
+	valid.NotNulls = nil
+	return &valid
 }
 
 // copySQL moves the rows into the new table.
