@@ -28,8 +28,10 @@ func TestWhatASessionLeftIsDropped(t *testing.T) {
 			}
 			return ""
 		}
-		exec(stays, "CREATE TEMP VIEW mine AS SELECT 1")
-		exec(loses, "CREATE TEMP VIEW theirs AS SELECT 2")
+		exec(stays, "CREATE TYPE pair AS (a int)") // A table with a column of this type is replicated.
+		exec(stays, "CREATE TEMP TABLE mine (p pair)")
+		exec(loses, "CREATE TEMP TABLE theirs (p pair)")
+		sqltest.Expect(t, stays, "SELECT count(*) FROM pg_class WHERE relname = 'theirs'", "1")
 		for _, row := range leader.Store.First().AdvisoryLocks() {
 			if row.Holder.Node != "n2" {
 				continue
