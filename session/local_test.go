@@ -41,6 +41,7 @@ func TestLocalTablesStayOutOfTheLog(t *testing.T) {
 		"CREATE TEMP TABLE parted (m mood) PARTITION BY LIST (m)", "CREATE TEMP TABLE part PARTITION OF parted DEFAULT", "INSERT INTO parted VALUES ('sad')",
 		"CREATE TEMP TABLE placed (n int) TABLESPACE fast", "CREATE INDEX ON t (word) TABLESPACE fast", "ALTER TABLE t SET TABLESPACE fast",
 		"INSERT INTO placed VALUES (0)", "ALTER TABLE placed ADD CHECK (n > 0) NOT VALID, ADD FOREIGN KEY (n) REFERENCES t NOT VALID",
+		"CREATE TEMP VIEW mixed AS SELECT id, m, to_json(kept) FROM kept JOIN rich USING (id) JOIN t USING (id)", "TABLE mixed", "DROP VIEW mixed",
 		"DISCARD TEMP", "CREATE TEMP TABLE t (LIKE kept)",
 	} {
 		if got := sqltest.Run(own, sql); strings.HasPrefix(got, "ERROR") || entries.Swap(0) > 0 {
@@ -104,7 +105,7 @@ func TestLocalTablesKeepTheirRows(t *testing.T) {
 			sqltest.Expect(t, own, end, "")
 			compare(end)
 		}
-		sqltest.Expect(t, own, "INSERT INTO mine TABLE model; INSERT INTO model TABLE model; CREATE TEMP VIEW over AS SELECT FROM mine, shared", "")
+		sqltest.Expect(t, own, "INSERT INTO mine TABLE model; INSERT INTO model TABLE model; CREATE TEMP VIEW over AS SELECT shared FROM mine, shared", "")
 		compare("CREATE VIEW")
 		sqltest.Expect(t, other, "SELECT count(*) FROM pg_class WHERE relname = 'mine'", "1")
 	}
@@ -168,4 +169,29 @@ func TestLocalTablesTakeInvalidRowsAlong(t *testing.T) {
 		sqltest.Expect(t, own, "INSERT INTO mine VALUES (1, 10)", "ERROR 23514")
 		sqltest.Expect(t, own, "SELECT count(*) FROM mine", rows)
 	}
+}
+
+// A query that has to be planned for the catalog of an old snapshot does not read the table that had the name then.
+func TestLocalViewsInOldSnapshots(t *testing.T) {
+	c := sqltest.Start(t, 1)
+	own, other := c.Nodes[0].Connect(), c.Nodes[0].Connect()
+	sqltest.Expect(t, other, "CREATE TABLE one AS SELECT 1 AS x; CREATE TABLE two AS SELECT 2 AS x", "")
+	sqltest.Expect(t, own, "CREATE TEMP VIEW plain AS TABLE one", "")
+	sqltest.Expect(t, own, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) > 0 FROM pg_class", "t")
+	sqltest.Expect(t, other, "ALTER TABLE two RENAME TO three; ALTER TABLE one RENAME TO two", "")
+	sqltest.Expect(t, own, "SELECT x FROM plain, pg_class LIMIT 1", "ERROR 40001")
+	sqltest.Expect(t, own, "ROLLBACK; TABLE plain", "1")
+}
+
+// Local relations follow what others have done just before a COMMIT that drops one of them.
+func TestLocalRelationsFollowAfterOnCommit(t *testing.T) {
+	c := sqltest.Start(t, 1)
+	own, other := c.Nodes[0].Connect(), c.Nodes[0].Connect()
+	sqltest.Expect(t, other, "CREATE DOMAIN tiny AS int CHECK (VALUE < 10); CREATE TABLE one AS SELECT 1 AS x", "")
+	sqltest.Expect(t, own, "CREATE TEMP TABLE mine (t tiny); CREATE TEMP VIEW plain AS TABLE one", "")
+	sqltest.Expect(t, own, "BEGIN; CREATE TEMP TABLE short () ON COMMIT DROP", "")
+	sqltest.Expect(t, other, "ALTER DOMAIN tiny DROP CONSTRAINT tiny_check; ALTER TABLE one RENAME TO two; CREATE TABLE one AS SELECT 2 AS x", "")
+	sqltest.Expect(t, own, "COMMIT", "")
+	sqltest.Expect(t, own, "INSERT INTO mine VALUES (10)", "")
+	sqltest.Expect(t, own, "TABLE plain", "1")
 }

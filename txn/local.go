@@ -33,8 +33,9 @@ import (
 // locals is what a session has of its local relations between two transactions.
 type locals struct {
 	state *local.State
-	pages *spill.Pages  // nil while it has no table
-	pins  *locks.Holder // of what they need (needs.go)
+	pages *spill.Pages     // nil while it has no table
+	pins  *locks.Holder    // of what they need (needs.go)
+	unfit *catalog.Catalog // the last that followNeeds has reported an error for
 }
 
 // drop forgets all.
@@ -291,6 +292,11 @@ func (t *Transaction) keepLocal(committed bool) {
 // replicateFor comes before a statement that makes or changes replicated temporary objects. It replicates the session's schema, and
 // all local relations if the statement ties one of them to the replicated catalog. The portal has a plan for that state afterwards.
 func (c *Client) replicateFor(ctx context.Context, p *Portal) error {
+	if p.Plan.Placement == catalog.NeedsLocal {
+		if err := c.lockAndRefresh(ctx, p, p.Plan.ReplicaLocks()); err != nil {
+			return err
+		}
+	}
 	placement := p.Plan.Placement
 	if placement != catalog.NeedsSchema && placement != catalog.NeedsLocal {
 		return nil

@@ -35,7 +35,7 @@ func (c *Client) unpinUnneeded() {
 	}
 }
 
-// checkPins refuses a DROP without CASCADE of an object that another session has pinned. The statement has the locks of these objects, so
+// checkPins refuses to drop without CASCADE, or to give another type to, what another session has pinned. The statement has the locks of these objects, so
 // no pin can come afterwards.
 func (c *Client) checkPins(ctx context.Context, r plan.Restriction) error {
 	if len(r.Objects) == 0 {
@@ -76,35 +76,41 @@ func (c *Client) followNeeds(ctx context.Context) error {
 	if err != nil || l.Followed() == cat.Replicated() {
 		return err
 	}
-	if slices.ContainsFunc(l.Needs(), cat.Lacks) { // The session itself may have made the object, and this node may not have it yet.
+	earlier := l.Followed()
+	differs := func(n catalog.Need) bool {
+		return cat.Lacks(n) || cat.RelationByOID(n.OID) != earlier.RelationByOID(n.OID)
+	}
+	if slices.ContainsFunc(l.Needs(), differs) { // The session itself may have made or altered the object, and this node may not have that yet.
 		if err := c.node.Log.WaitApplied(ctx, c.index); err != nil {
 			return err
 		} else if cat, err = c.Catalog(ctx); err != nil {
 			return err
 		}
 	}
+	cat = cat.Replicated()
+	gone := slices.DeleteFunc(slices.Clone(l.Needs()), func(n catalog.Need) bool { return !cat.Lacks(n) })
 	var failure error // of planning. It is reported once, so that the client can still drop its tables.
-	change := func(st *plan.Statement, in *catalog.Catalog) error {
-		if st == nil {
-			return nil
+	for _, step := range []struct {
+		in   *catalog.Catalog
+		plan func(in *catalog.Catalog) (*plan.Statement, error)
+	}{
+		{earlier, func(in *catalog.Catalog) (*plan.Statement, error) { return plan.FollowDrops(in, gone) }},
+		{cat, func(in *catalog.Catalog) (*plan.Statement, error) { return plan.FollowViews(in, earlier) }},
+		{cat, func(in *catalog.Catalog) (*plan.Statement, error) { return plan.FollowDefinitions(in, earlier) }},
+	} {
+		in := c.withLocal(step.in)
+		st, err := step.plan(in)
+		if failure = cmp.Or(failure, err); st == nil {
+			continue
 		} else if err := c.enterLocal(ctx); err != nil {
 			return err
-		}
-		return c.tx.changeLocal(ctx, st, in)
-	}
-	if gone := slices.DeleteFunc(slices.Clone(l.Needs()), func(n catalog.Need) bool { return !cat.Lacks(n) }); len(gone) > 0 {
-		var st *plan.Statement
-		earlier := l.Followed().With(l)
-		st, failure = plan.FollowDrops(earlier, gone)
-		if err := change(st, earlier); err != nil {
+		} else if err := c.tx.changeLocal(ctx, st, in); err != nil {
 			return err
 		}
 	}
-	cat = c.withLocal(cat)
-	st, err := plan.FollowDefinitions(cat)
-	if err := change(st, cat); err != nil {
-		return err
+	if c.localState().Relations().Follow(cat); failure == nil || c.locals.unfit == cat {
+		return nil
 	}
-	c.localState().Relations().Follow(cat.Replicated())
-	return cmp.Or(failure, err)
+	c.locals.unfit = cat
+	return failure
 }

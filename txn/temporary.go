@@ -126,6 +126,9 @@ func (t *Transaction) planOnCommit(ctx context.Context, ofLocal bool) (*plan.Sta
 	if err != nil {
 		return nil, nil, err
 	}
+	if l := cat.Local(); ofLocal && len(l.Needs()) > 0 { // A change in a later catalog would make them count as fitting that.
+		cat = l.Followed().With(l)
+	}
 	others := func(oid uint32) bool { return cat.RelationByOID(oid).IsLocal() != ofLocal }
 	empty, dirty := slices.DeleteFunc(slices.Clone(t.temporary.emptied), others), map[uint32]bool{}
 	for _, oid := range empty {

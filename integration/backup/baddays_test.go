@@ -171,7 +171,7 @@ func TestRestoredCluster(t *testing.T) {
 	n.MustQuery("CREATE ROLE ann; CREATE TABLE t(id serial PRIMARY KEY); ALTER TABLE t OWNER TO ann; INSERT INTO t DEFAULT VALUES")
 	n.MustQuery("ALTER SYSTEM SET work_mem = '9MB'")
 	client := n.Connect()
-	must(client.Exec(t.Context(), "CREATE TEMP VIEW scratch AS SELECT FROM t; SELECT pg_advisory_lock(1); COMMIT; BEGIN; INSERT INTO t DEFAULT VALUES").ReadAll())
+	must(client.Exec(t.Context(), "CREATE TEMP VIEW scratch AS SELECT t FROM t; SELECT pg_advisory_lock(1); COMMIT; BEGIN; INSERT INTO t DEFAULT VALUES").ReadAll())
 	p.run("backup", "create", "--http-addr", n.HTTP, "--to", location)
 
 	back, second := p.restored(location), harness.NewNode(t, "second")

@@ -20,7 +20,7 @@ func TestLimitsWithoutMajority(t *testing.T) {
 	cut := make(chan struct{})
 	for _, limit := range []string{"SET statement_timeout = '1s'", "SET polyreme.commit_timeout = '1s'"} {
 		for _, sql := range []string{
-			"SELECT nextval('numbers')", "SELECT pg_current_xact_id()", "CREATE TEMP VIEW own AS TABLE kept", "INSERT INTO kept VALUES (1)",
+			"SELECT nextval('numbers')", "SELECT pg_current_xact_id()", "CREATE TEMP VIEW own AS SELECT kept FROM kept", "INSERT INTO kept VALUES (1)",
 		} {
 			conn := n.Connect()
 			asked.Add(1)

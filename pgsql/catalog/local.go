@@ -170,7 +170,7 @@ func (e *Edit) staysLocal(schema *Schema) bool {
 	needs := needList{cat: next, isLocal: e.isLocal}
 	for oid, r := range e.relations { // in any order: one is enough
 		switch {
-		case r == nil && e.base.relations.get(oid) == nil, r != nil && r.Sequence != nil && e.onlyUsed[oid]:
+		case r == nil && e.base.relations.get(oid) == nil, e.onlyUsed[oid]:
 		case !e.isLocal(oid), r != nil && r.Schema != schema.OID && !e.isLocal(r.On()):
 			return false
 		case r != nil:

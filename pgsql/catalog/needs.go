@@ -10,13 +10,16 @@ import (
 
 // What local relations need
 //
-// A local relation may use types, functions, sequences, extensions, entities, roles and tablespaces of the replicated catalog. Its definition names them by
-// their OIDs, and its stored values stay right whatever ALTER does to them. That is not so for other relations: a view names its
-// tables by their names, and a stored row value has the attributes of its type with it. So a relation that uses one of those is replicated.
+// A local relation may use types, functions, sequences, extensions, entities, roles and tablespaces of the replicated catalog. Its definition names
+// them by their OIDs, and its stored values stay right whatever ALTER does to them. A local view may also read permanent relations. Its text has
+// their names as Local.Followed has them, so it is printed anew when these change.
+//
+// A stored row value has the attributes of its type with it, and a child has the columns of its parent. So such a relation is replicated.
 
 // Need is an object of the replicated catalog that a local relation uses.
 type Need struct {
 	Class, OID uint32
+	Column     int16 // of a relation that a view reads; 0 for the object itself
 }
 
 // Needs returns the objects of the replicated catalog that the local relations use.
@@ -35,6 +38,23 @@ func (l *Local) Follow(later *Catalog) {
 	l.followed, l.needs = later, slices.DeleteFunc(slices.Clone(l.needs), later.Lacks)
 }
 
+// HasNamesOf tells whether the catalog has the relations that a view reads, and their columns, under the same names as another one.
+func (c *Catalog) HasNamesOf(other *Catalog, view *View) bool {
+	same := func(a, b *Column) bool { return a.Name == b.Name && a.Dropped == b.Dropped }
+	for _, d := range view.Depends {
+		was, is := other.RelationByOID(d.Relation), c.RelationByOID(d.Relation)
+		if was == nil || was == is {
+			continue
+		} else if is == nil || is.Name != was.Name || is.SchemaName != was.SchemaName || int(d.Column) > len(is.Columns) {
+			return false
+		}
+		if both := min(len(was.Columns), len(is.Columns)); !slices.EqualFunc(was.Columns[:both], is.Columns[:both], same) {
+			return false
+		}
+	}
+	return true
+}
+
 // Lacks tells whether the catalog does not have an object that a local relation may need.
 func (c *Catalog) Lacks(n Need) bool { return !c.exists(n.Class, n.OID) && c.extensions[n.OID] == nil }
 
@@ -43,13 +63,18 @@ func (e *Edit) DroppedNeeds() (dropped []Need) {
 	for _, r := range e.Rewrites() {
 		switch {
 		case !r.Deletes, r.Class == PgNamespaceOID, r.Class == PgAuthIDOID, r.Class == PgDatabaseOID:
-		case r.Class == PgClassOID && e.base.Sequence(r.OID) == nil:
+		case r.Class == PgClassOID && !e.base.RelationByOID(r.OID).mayBeNeeded():
 		case r.Class == PgTypeOID && (e.base.Composite(types.OID(r.OID)) != nil || e.base.types.get(types.OID(r.OID)) != e.base.Declared(types.OID(r.OID))):
 		default:
 			dropped = append(dropped, Need{Class: r.Class, OID: r.OID})
 		}
 	}
 	return dropped
+}
+
+// mayBeNeeded tells whether the relation, which may be nil, is one that a local view can read.
+func (r *Relation) mayBeNeeded() bool {
+	return r != nil && !r.IsTemporary() && r.Index == nil && r.On() == 0 && r.Kind != KindComposite
 }
 
 // needList collects the needs of relations in a catalog.
@@ -61,7 +86,9 @@ type needList struct {
 }
 
 func (n *needList) sorted() []Need {
-	slices.SortFunc(n.needs, func(a, b Need) int { return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.OID, b.OID)) })
+	slices.SortFunc(n.needs, func(a, b Need) int {
+		return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.OID, b.OID), cmp.Compare(a.Column, b.Column))
+	})
 	return slices.Compact(n.needs)
 }
 
@@ -74,7 +101,7 @@ func (n *needList) relation(r *Relation) {
 	for _, oid := range slices.Concat(r.uses(n.cat), r.Parents) {
 		switch used := n.cat.RelationByOID(oid); {
 		case used == nil, used.System, n.isLocal(oid):
-		case used.Sequence != nil && r.View == nil:
+		case used.Sequence != nil && r.View == nil, r.Kind == KindView && r.On() == 0 && used.mayBeNeeded():
 			n.needs = append(n.needs, Need{Class: PgClassOID, OID: oid})
 		default:
 			n.tied = true
@@ -100,7 +127,21 @@ func (n *needList) relation(r *Relation) {
 		n.key(r.Key.Columns[i].Expr, r.Key.Columns[i].OpClass, r.Key.Columns[i].Collation)
 	}
 	if r.View != nil {
-		n.text(r.View.SQL)
+		n.view(r.View)
+	}
+}
+
+// view adds the columns that a query reads, and what its text names.
+func (n *needList) view(v *View) {
+	n.text(v.SQL)
+	for _, d := range v.Depends {
+		if r := n.cat.RelationByOID(d.Relation); r.mayBeNeeded() && !r.System && r.ColumnByNum(d.Column) != nil {
+			n.needs = append(n.needs, Need{Class: PgClassOID, OID: r.OID, Column: d.Column})
+			n.declared(r.ColumnByNum(d.Column).Type)
+		}
+	}
+	for _, key := range v.Keys {
+		n.tied = n.tied || n.cat.RelationByOID(n.cat.home(key)).mayBeNeeded() && key >= FirstUserOID
 	}
 }
 

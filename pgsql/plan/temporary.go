@@ -16,6 +16,7 @@ import (
 // finishTemporary tells whether the statement changes temporary relations only.
 func (a planner) finishTemporary(st *Statement) {
 	a.names.CheckOthers()
+	a.names.CheckLocalViews(a.names.Found.Relations)
 	if st.Kind == Schema {
 		return
 	}
@@ -52,11 +53,16 @@ func FollowDrops(cat *catalog.Catalog, gone []catalog.Need) (*Statement, error) 
 	return planLocal(cat, func(d *ddl.Planner) *ddl.Change { return d.FollowDrops(gone) })
 }
 
+// FollowViews plans what the local views of a catalog need because relations have changed since an earlier one. It returns nil where they need nothing.
+func FollowViews(cat, earlier *catalog.Catalog) (*Statement, error) {
+	return planLocal(cat, func(d *ddl.Planner) *ddl.Change { return d.FollowViews(earlier.With(cat.Local())) })
+}
+
 // FollowDefinitions plans what the local tables of a catalog need because domains and functions have changed since
-// catalog.Local.Followed. It returns nil where they need nothing.
-func FollowDefinitions(cat *catalog.Catalog) (*Statement, error) {
-	earlier := localPlanner(cat.Local().Followed().With(cat.Local()))
-	return planLocal(cat, func(d *ddl.Planner) *ddl.Change { return d.FollowDefinitions(ddl.New(earlier.analyzer)) })
+// an earlier one. It returns nil where they need nothing.
+func FollowDefinitions(cat, earlier *catalog.Catalog) (*Statement, error) {
+	then := localPlanner(earlier.With(cat.Local()))
+	return planLocal(cat, func(d *ddl.Planner) *ddl.Change { return d.FollowDefinitions(ddl.New(then.analyzer)) })
 }
 
 func localPlanner(cat *catalog.Catalog) planner {

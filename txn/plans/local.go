@@ -6,6 +6,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/parse/ast"
 )
 
 // What a plan says about the local relations of its session (catalog.Local)
@@ -31,18 +32,34 @@ func (p *Plan) UsesTemporary() bool {
 }
 
 // needLocks returns the locks that keep others from dropping what the local relations need, for a statement that uses or defines one.
-func (p *Plan) needLocks() (items []locks.Item) {
+func (p *Plan) needLocks() []locks.Item {
 	if !p.NamesLocal && !p.IsLocal() {
 		return nil
 	}
-	needs := p.Catalog.Local().Needs()
+	l, needs := lockList{cat: p.Catalog}, p.Catalog.Local().Needs()
 	if p.NewCatalog != nil {
 		needs = slices.Concat(needs, p.NewCatalog.Local().Needs())
 	}
 	for _, n := range needs {
-		items = append(items, RewriteLock(catalog.Rewrite{Class: n.Class, OID: n.OID, Needed: true}))
+		if n.Class != catalog.PgClassOID || p.Catalog.Sequence(n.OID) != nil { // Who reads a view takes the locks of its tables.
+			l.items = append(l.items, RewriteLock(catalog.Rewrite{Class: n.Class, OID: n.OID, Needed: true}))
+		}
 	}
-	return items
+	if s, ok := p.Raw.Stmt.(*ast.ViewStmt); ok {
+		l.ofViewQuery(p.Statement, s)
+	}
+	return l.items
+}
+
+// ReplicaLocks returns the locks that keep others from altering what the local views read, while these are being replicated.
+func (p *Plan) ReplicaLocks() []locks.Item {
+	l := lockList{cat: p.Catalog}
+	for _, n := range p.Catalog.Local().Needs() {
+		if n.Class == catalog.PgClassOID {
+			l.add(n.OID, locks.AccessShare)
+		}
+	}
+	return l.items
 }
 
 // Pins returns the pins of some objects in a mode. A pin is the lock of a row that the object's system catalog does not have, so only
@@ -50,7 +67,7 @@ func (p *Plan) needLocks() (items []locks.Item) {
 func Pins(objects []catalog.Need, m locks.Mode) []locks.Item {
 	items := make([]locks.Item, len(objects))
 	for i, o := range objects {
-		items[i] = locks.OnRow(o.Class, -int64(o.OID), m)
+		items[i] = locks.OnRow(o.Class, -(int64(o.Column)<<32 | int64(o.OID)), m)
 	}
 	return items
 }

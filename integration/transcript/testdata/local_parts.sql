@@ -60,11 +60,11 @@ EXECUTE facts;
 -- A key is still open when the view ties them.
 BEGIN;
 INSERT INTO child (parent) VALUES (3);
-CREATE TEMP VIEW tied AS SELECT FROM child, lasting;
+CREATE TEMP VIEW tied AS SELECT lasting FROM child, lasting;
 COMMIT;
 BEGIN;
 INSERT INTO child (parent) VALUES (3);
-CREATE TEMP VIEW tied AS SELECT FROM child, lasting;
+CREATE TEMP VIEW tied AS SELECT lasting FROM child, lasting;
 INSERT INTO parent VALUES (3);
 COMMIT;
 EXECUTE facts;

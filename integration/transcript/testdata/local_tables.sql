@@ -150,9 +150,9 @@ SELECT name FROM kept WHERE id = 3 UNION ALL (SELECT other FROM bb ORDER BY 1);
 -- A statement that ties one to the database has all replicated, with their rows and sequences. A rollback undoes that.
 BEGIN;
 INSERT INTO a (u) VALUES ('before');
-CREATE TEMP VIEW joined AS SELECT u, name FROM a JOIN kept USING (id);
+CREATE TEMP VIEW joined AS SELECT u, name, kept FROM a JOIN kept USING (id);
 INSERT INTO a (u) VALUES ('after');
-SELECT * FROM joined ORDER BY 1;
+SELECT u, name FROM joined ORDER BY 1;
 ROLLBACK;
 SELECT id, u FROM a;
 CREATE FUNCTION pg_temp.twice(n int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN RETURN 2 * n; END $$;

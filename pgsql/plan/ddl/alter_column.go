@@ -364,6 +364,9 @@ func (t *alteration) textUses(text string, num int16) bool {
 func (t *alteration) dropColumnUsers(c *catalog.Column, behavior ast.DropBehavior, name string) {
 	d := newDropper(t.Planner, behavior)
 	d.quiet, d.roots = t.quiet, []root{{name: name}}
+	if !d.cascade {
+		t.Restrict(d.refusal(neededElsewhere), columnNeed(t.r, c))
+	}
 	d.viewsOfColumn(t.r, c, name)
 	d.usersOfOwned(t.r, c)
 	for _, using := range t.triggersOf(t.r).using(c.Num) {
@@ -565,9 +568,11 @@ func (t *alteration) checkTypeUsers(c *catalog.Column) {
 		t.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter type of a column used in a trigger definition").
 			WithDetail("%s depends on column \"%s\"", t.describeTrigger(t.old, using), c.Name))
 	}
+	const usedByView = "cannot alter type of a column used by a view or rule"
+	t.Restrict(pgerr.New(pgerr.FeatureNotSupported, usedByView).WithDetail("A temporary view of another session depends on column \"%s\".", c.Name), columnNeed(t.r, c))
 	for _, view := range t.names.Catalog.ViewsOver(t.r.OID) {
 		if slices.Contains(view.View.Depends, catalog.ViewDependency{Relation: t.r.OID, Column: c.Num}) {
-			t.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter type of a column used by a view or rule").
+			t.fail(-1, pgerr.New(pgerr.FeatureNotSupported, usedByView).
 				WithDetail("rule _RETURN on %s depends on column \"%s\"", t.describe(view), c.Name))
 		}
 	}

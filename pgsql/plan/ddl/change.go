@@ -53,6 +53,9 @@ func (d *Planner) Finish() *Change {
 	d.checkNames(c.Catalog, d.Edit.Changed())
 	if c.Placement, c.Catalog = d.Edit.Place(d.names.Temporary, d.namesLocal()); c.Placement == catalog.InSession {
 		c.LocalRestarts = d.Edit.Restarts()
+		if l := d.names.Catalog.Local(); !d.follows && len(l.Needs()) > 0 { // All local views count as made for this catalog afterwards.
+			d.names.CheckLocalViews(l.Relations())
+		}
 	} else {
 		// The catalog's rows first: the default of a new column may draw from a
 		// sequence that is made here.

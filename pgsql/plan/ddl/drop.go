@@ -446,7 +446,7 @@ func (d *dropper) report() {
 	case !d.cascade && len(d.blockers) > 0:
 		d.fail(-1, d.refusal(strings.Join(d.blockers, "\n")))
 	case !d.cascade:
-		d.restricted = d.refusal("A temporary relation of another session depends on what would be dropped.")
+		d.restricted = d.refusal(neededElsewhere)
 	case !d.quiet && len(d.blockers) > 0:
 		d.cascadeNotice()
 	}

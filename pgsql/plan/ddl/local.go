@@ -45,6 +45,9 @@ func (d *Planner) Replicate(what *Replica) *Change {
 		return d.enforceChecks(what.Local)
 	}
 	for _, r := range d.Edit.Replicate(what.Local, what.All) {
+		if r.View != nil && !d.names.Catalog.HasNamesOf(what.Local.Followed(), r.View) {
+			d.failf(-1, pgerr.SerializationFailure, "could not serialize access due to concurrent schema change")
+		}
 		if r.Stored() {
 			d.AddSQL(d.tableSQL(lenient(r), r.Physical))
 			d.createIndexes(r)
@@ -94,6 +97,13 @@ func (d *Planner) Restrict(refusal *pgerr.Error, objects ...catalog.Need) {
 	}
 }
 
+// neededElsewhere is the detail of a DROP that a Restriction refuses.
+const neededElsewhere = "A temporary relation of another session depends on what would be dropped."
+
+func columnNeed(r *catalog.Relation, c *catalog.Column) catalog.Need {
+	return catalog.Need{Class: catalog.PgClassOID, OID: r.OID, Column: c.Num}
+}
+
 // FollowDrops plans what DROP … CASCADE of some objects does to the local relations. The catalog is an earlier one, which still has these
 // objects. It returns nil where nothing changes.
 func (d *Planner) FollowDrops(gone []catalog.Need) *Change {
@@ -101,7 +111,7 @@ func (d *Planner) FollowDrops(gone []catalog.Need) *Change {
 	for _, n := range gone {
 		switch n.Class {
 		case catalog.PgAuthIDOID, catalog.PgTablespaceOID: // The relation keeps the OID, which is not given again.
-		case catalog.PgClassOID:
+		case catalog.PgClassOID: // FollowViews drops the views over it.
 			drop.defaultsOf(cat.RelationByOID(n.OID), "", func(*catalog.Relation, *catalog.Column) bool { return false })
 		case catalog.PgExtensionOID:
 			drop.dropExtension(cat.ExtensionByOID(n.OID))
@@ -140,5 +150,6 @@ func (d *Planner) finishFollowing() *Change {
 	if len(d.Edit.Changed()) == 0 {
 		return nil
 	}
+	d.follows = true
 	return d.Finish()
 }

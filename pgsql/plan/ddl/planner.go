@@ -31,6 +31,7 @@ type Planner struct {
 	restricted *pgerr.Error      // the refusal of a statement that drops without CASCADE, else nil
 
 	restriction Restriction // what Restrict has collected
+	follows     bool        // the change has the local relations follow the DDL of others
 
 	// materialized is the view whose rows the table has that is created, or nil.
 	materialized *catalog.View

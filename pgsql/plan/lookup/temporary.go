@@ -46,6 +46,15 @@ func (l *Names) CheckOthers() {
 	}
 }
 
+// CheckLocalViews fails if the text of a local view among some relations would mean other tables or columns in this catalog, as it may in that of an old snapshot.
+func (l *Names) CheckLocalViews(among []*catalog.Relation) {
+	for _, r := range among {
+		if r.IsLocal() && r.View != nil && !l.Catalog.HasNamesOf(l.Catalog.Local().Followed(), r.View) {
+			l.Fail(-1, pgerr.New(pgerr.UndefinedTable, "a relation that view \"%s\" reads was concurrently altered", r.Name))
+		}
+	}
+}
+
 func errOthers() *pgerr.Error {
 	return pgerr.New(pgerr.FeatureNotSupported, "cannot access temporary tables of other sessions")
 }
