@@ -10,7 +10,7 @@ import (
 
 // What local relations need
 //
-// A local relation may use types, functions, sequences, extensions, entities, roles and tablespaces of the replicated catalog. Its definition names
+// A local relation may use types, functions, sequences, extensions, entities and tablespaces of the replicated catalog. Its definition names
 // them by their OIDs, and its stored values stay right whatever ALTER does to them. A local view may also read permanent relations. Its text has
 // their names as Local.Followed has them, so it is printed anew when these change.
 //
@@ -94,10 +94,7 @@ func (n *needList) sorted() []Need {
 
 func (n *needList) relation(r *Relation) {
 	n.tied = n.tied || r.Foreign != nil || r.OfType+r.Method != 0
-	n.shared(PgTablespaceOID, r.Tablespace)
-	if r.On() == 0 {
-		n.shared(PgAuthIDOID, r.Owner)
-	}
+	n.tablespace(r.Tablespace)
 	for _, oid := range slices.Concat(r.uses(n.cat), r.Parents) {
 		switch used := n.cat.RelationByOID(oid); {
 		case used == nil, used.System, n.isLocal(oid):
@@ -147,7 +144,7 @@ func (n *needList) view(v *View) {
 
 func (n *needList) index(i *Index) {
 	n.tied = n.tied || i.Unbuilt
-	n.shared(PgTablespaceOID, i.Tablespace)
+	n.tablespace(i.Tablespace)
 	n.text(i.Where)
 	for _, key := range i.Columns {
 		n.declared(key.Type)
@@ -216,10 +213,10 @@ func (n *needList) entity(oid uint32) {
 	}
 }
 
-// shared adds an object that all databases share, if somebody can drop it.
-func (n *needList) shared(class, oid uint32) {
-	if oid >= FirstUserOID && n.cat.exists(class, oid) {
-		n.needs = append(n.needs, Need{Class: class, OID: oid})
+// tablespace adds nothing for one that nobody can drop.
+func (n *needList) tablespace(oid uint32) {
+	if oid >= FirstUserOID && n.cat.exists(PgTablespaceOID, oid) {
+		n.needs = append(n.needs, Need{Class: PgTablespaceOID, OID: oid})
 	}
 }
 

@@ -243,7 +243,6 @@ func (p Planner) checkUnused(r *catalog.Role) {
 	if lines := Dependents(p.names.Catalog, p.names.Options.SearchPath, r.OID); lines != nil {
 		p.fail(-1, ErrInUse(r, lines...))
 	}
-	p.ddl.Restrict(ErrInUse(r, "owner of a temporary relation of another session"), catalog.Need{Class: catalog.PgAuthIDOID, OID: r.OID})
 	p.ddl.AddSQL(ddl.RaiseIf(ErrInUse(r, "owner of large objects"), "", fmt.Sprint("SELECT 1 FROM ", largeObjects, " WHERE lomowner = ", r.OID)))
 }
 

@@ -110,7 +110,7 @@ func (d *Planner) FollowDrops(gone []catalog.Need) *Change {
 	cat, drop := d.names.Catalog, newDropper(d, ast.Cascade)
 	for _, n := range gone {
 		switch n.Class {
-		case catalog.PgAuthIDOID, catalog.PgTablespaceOID: // The relation keeps the OID, which is not given again.
+		case catalog.PgTablespaceOID: // The relation keeps the OID, which is not given again.
 		case catalog.PgClassOID: // FollowViews drops the views over it.
 			drop.defaultsOf(cat.RelationByOID(n.OID), "", func(*catalog.Relation, *catalog.Column) bool { return false })
 		case catalog.PgExtensionOID:
