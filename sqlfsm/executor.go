@@ -23,7 +23,7 @@ type executor struct {
 	changes    raftlog.RowChanges
 	queried    []uint32                  // raftlog.Cost.Read of the last operation, in a workspace
 	how        manner                    // other than asItIs while a failure is looked into
-	enough     func() bool               // not nil then: tells that it may end
+	enough     func() bool               // tells whether such a rerun can stop; nil at all other times
 	preparing  bool                      // an operation's own text is being prepared
 	unchecked  bool                      // foreign keys are switched off
 	vacated    bool                      // and stay so

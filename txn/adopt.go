@@ -33,7 +33,7 @@ type seen struct {
 // snapshot returns the schema of the one state of the transaction.
 func (t *Transaction) snapshot() (s plans.Snapshot, err error) {
 	switch s = t.seen.Snapshot; {
-	case !t.isolated() && t.stands():
+	case !t.repeatableRead() && t.hasWorkspace():
 		s.Catalog, err = t.stateCatalog()
 	case s.Catalog == nil:
 		s.Catalog, err = t.node.Catalogs.At(t.reader.Conn, t.reader.Schema)
@@ -45,7 +45,7 @@ func (t *Transaction) snapshot() (s plans.Snapshot, err error) {
 // noteEmptied looks at the tables that the transaction has locked for the first time, with the locks after the first n. Of those
 // that were truncated or rewritten since its snapshot it sees no rows.
 func (t *Transaction) noteEmptied(ctx context.Context, n int) error {
-	if t.reader == nil || !t.isolated() || !t.node.Store.Changed([]uint32{catalog.PgClassOID}, t.reader.Index) {
+	if t.reader == nil || !t.repeatableRead() || !t.node.Store.Changed([]uint32{catalog.PgClassOID}, t.reader.Index) {
 		return nil
 	}
 	held := t.locks.Items()
@@ -64,15 +64,15 @@ func (t *Transaction) noteEmptied(ctx context.Context, n int) error {
 	return nil
 }
 
-// refreshBack has the plan of p fit the one state that the transaction sees.
-func (t *Transaction) refreshBack(ctx context.Context, p *Portal) error {
+// planForSnapshot has the plan of p fit the one state that the transaction sees.
+func (t *Transaction) planForSnapshot(ctx context.Context, p *Portal) error {
 	s, err := t.snapshot()
 	if err != nil {
 		return err
 	}
-	if t.stands() && t.space.adopted != t.seen.adopted { // it has adopted tables in another workspace, that of a Past
+	if t.hasWorkspace() && t.space.adopted != t.seen.adopted { // it has adopted tables in another workspace, that of a Past
 		t.closeSpace()
-		err = t.enter(ctx)
+		err = t.ensureWorkspace(ctx)
 	}
 	cat := cmp.Or(s.Through, s.Catalog)
 	switch {
@@ -88,7 +88,7 @@ func (t *Transaction) refreshBack(ctx context.Context, p *Portal) error {
 	next, adopts, runs := s.For(p.Plan, cat)
 	if runs && !adopts {
 		return nil
-	} else if runs && t.isolated() {
+	} else if runs && t.repeatableRead() {
 		if err := t.adopt(ctx, next); !errors.Is(err, errNotAdopted) {
 			return err
 		}
@@ -175,7 +175,7 @@ func (t *Transaction) openOwn(ctx context.Context) (err error) {
 // renewRows gives the tables that DDL is about to rewrite their newest rows. PostgreSQL rewrites those, and shows them
 // afterwards. A large table keeps the rows of the snapshot; the log has the newest in any case.
 func (t *Transaction) renewRows(ctx context.Context, p *Portal) error {
-	if len(p.Plan.Refiled) == 0 || p.Plan.IsLocal() || !t.isolated() || !t.node.Store.Changed(p.Plan.Refiled, t.reader.Index) {
+	if len(p.Plan.Refiled) == 0 || p.Plan.IsLocal() || !t.repeatableRead() || !t.node.Store.Changed(p.Plan.Refiled, t.reader.Index) {
 		return nil
 	}
 	st := t.step(p, script.Check)

@@ -47,7 +47,7 @@ func (t *Transaction) importAgain(ctx context.Context) error {
 
 // mayImport tells whether the transaction is of a kind that can import rows at all.
 func (t *Transaction) mayImport() bool {
-	return t.stands() && !t.oneSnapshot() && t.changed.HasAllRows() && len(t.hot.unconfirmed) == 0
+	return t.hasWorkspace() && !t.oneSnapshot() && t.changed.HasAllRows() && len(t.hot.unconfirmed) == 0
 }
 
 // isLong tells whether a rebase costs so much that it pays to prepare for an import.
@@ -71,13 +71,13 @@ func (t *Transaction) importChanges(ctx context.Context) (imported bool, err err
 		return false, nil
 	}
 	if len(s.open) > 0 {
-		if err := t.fork(ctx); err != nil || !t.stands() {
+		if err := t.fork(ctx); err != nil || !t.hasWorkspace() {
 			return false, err
 		}
 	}
 	t.space.imported += max(len(rows), 1)
-	err = t.beside(ctx, func() error { return t.space.Import(newest, rows) })
-	if errors.Is(err, sqlfsm.ErrNotImported) || dependsOnData(err) && t.stands() { // A rebase finds out what that means.
+	err = t.writeUnrecorded(ctx, func() error { return t.space.Import(newest, rows) })
+	if errors.Is(err, sqlfsm.ErrNotImported) || dependsOnData(err) && t.hasWorkspace() { // A rebase finds out what that means.
 		return false, nil
 	}
 	return err == nil, err
@@ -91,8 +91,8 @@ func (t *Transaction) hasLastWord(row sqlfsm.RowID) bool {
 // barsWriters tells whether the transaction has locked the table of a row against writers. It may have altered that table then.
 func (t *Transaction) barsWriters(row sqlfsm.RowID) bool { return t.locks.BarsWriters(row.Relation) }
 
-// beside runs f, which writes rows in the workspace that are no step of the script.
-func (t *Transaction) beside(ctx context.Context, f func() error) (err error) {
+// writeUnrecorded runs f, which writes rows in the workspace that are no step of the script.
+func (t *Transaction) writeUnrecorded(ctx context.Context, f func() error) (err error) {
 	cat := t.script.Schema().Catalog
 	if !t.changesSchema() {
 		if cat, err = t.stateCatalog(); err != nil {

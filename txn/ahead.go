@@ -68,7 +68,7 @@ func (t *Transaction) workAhead(ctx context.Context, p *Portal) (err error) {
 		}
 		return t.translate(p.Plan, err)
 	}
-	if p.ahead, p.long = &r.done, false; len(r.builds) == 0 || !t.stands() {
+	if p.ahead, p.long = &r.done, false; len(r.builds) == 0 || !t.hasWorkspace() {
 		return nil
 	}
 	if err := t.reachIndex(ctx, t.index); err != nil {
@@ -81,7 +81,7 @@ func (t *Transaction) workAhead(ctx context.Context, p *Portal) (err error) {
 // constraint has to hold for those, and for no others.
 func (t *Transaction) checkNewestRows(ctx context.Context, r *trial) error {
 	p := r.portal
-	if !t.isolated() || t.reader == nil || !t.node.Store.Changed(p.Plan.Touches, t.reader.Index) || p.Plan.Scans != nil || p.Plan.Refiled != nil ||
+	if !t.repeatableRead() || t.reader == nil || !t.node.Store.Changed(p.Plan.Touches, t.reader.Index) || p.Plan.Scans != nil || p.Plan.Refiled != nil ||
 		p.Plan.Fill != nil || p.Plan.Effects.Has(effect.Draws) {
 		return nil
 	}

@@ -28,13 +28,13 @@ func (t *Transaction) changeByKey(ctx context.Context, p *Portal) (raftlog.State
 	look, held := firstLook{state: t.viewOf(p).Index(), heir: t.mayInherit(p.Plan)}, len(t.locks.Items())
 	p.byKey = &look
 	result, failure := t.runModify(ctx, p)
-	if p.byKey = nil; look.grant.Inherited != nil && t.stands() {
+	if p.byKey = nil; look.grant.Inherited != nil && t.hasWorkspace() {
 		return t.inherit(ctx, p, &look)
 	} else if failure == nil && result.Changed == 1 && look.grant.Waited {
 		t.hot.awaited = append(t.hot.awaited, look.row)
 	}
 	missed := failure == nil && result.Changed == 0 || dependsOnData(failure) && !look.found
-	if !missed || !t.stands() || look.began(p) != 0 {
+	if !missed || !t.hasWorkspace() || look.began(p) != 0 {
 		return result, failure
 	}
 	stale, err := t.behind(ctx, p.Plan)

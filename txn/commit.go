@@ -4,11 +4,9 @@ import (
 	"context"
 
 	"polyreme/locks"
-	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/notify"
-	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
 
@@ -124,115 +122,41 @@ func (t *Transaction) beforeEntry(ctx context.Context) error {
 	if err := t.checkDeferred(ctx); err != nil {
 		return err
 	}
-	t.wake()
+	t.stopIdleTimer()
 	for _, st := range t.script.Steps {
 		if len(st.Unlisted) > 0 {
-			t.ask(ctx, st.Unlisted)
+			t.lockIfPossible(ctx, st.Unlisted)
 		}
 	}
 	if err := t.replaceTables(ctx); err != nil {
 		return err
 	}
-	return t.land(ctx)
+	return t.lockForCommit(ctx)
 }
 
-// land waits for those who are replacing a table that the transaction changes, and lets those go first who hold what
-// they have read of one.
-func (t *Transaction) land(ctx context.Context) error {
+// lockForCommit waits for large commits that are replacing one of the written tables, and for SERIALIZABLE readers of these tables.
+func (t *Transaction) lockForCommit(ctx context.Context) error {
 	tables := t.script.Written()
 	if err := t.lockCommitting(ctx, tables...); err != nil {
 		return err
 	}
 	if len(tables) > 0 && t.reads.held == 0 {
-		t.ask(ctx, locks.OnTables(tables, locks.Landing))
+		t.lockIfPossible(ctx, locks.OnTables(tables, locks.Landing))
 	}
 	return nil
 }
 
-// lockCommitting waits for those who are replacing or patching some tables, and keeps the next ones out.
+// lockCommitting waits for the large commits that are replacing or patching some tables, and keeps later ones out.
 func (c *Client) lockCommitting(ctx context.Context, tables ...uint32) error {
 	_, err := c.request(ctx, locks.Request{Items: locks.OnTables(tables, locks.Committing), Patience: c.settings.CommitTimeout})
 	return err
 }
 
-// checkDeferred checks the foreign keys that were left for the end. Others may have satisfied them since.
-func (t *Transaction) checkDeferred(ctx context.Context) error {
-	if !t.stands() || t.space.CheckConstraints(nil) == nil {
-		return nil
-	}
-	if !t.oneSnapshot() {
-		if err := t.rebaseOnNewest(ctx); err != nil {
-			return err
-		}
-	}
-	return t.checkForeignKeys(ctx, nil)
-}
-
-// checkForeignKeys checks those that are open, but for those that wait on. Where the transaction has taken a key away, it waits for
-// others who are deleting the rows that refer to that key.
-func (t *Transaction) checkForeignKeys(ctx context.Context, waits func(constraint uint32) bool) error {
-	for {
-		err := t.space.CheckConstraints(waits)
-		if pgerr.Code(err) != pgerr.ForeignKeyViolation {
-			return err
-		}
-		cat, failure := t.Catalog(ctx)
-		if failure != nil {
-			return failure
-		}
-		violation := pgerr.From(err)
-		if err := t.blameParent(ctx, violation); err != nil {
-			return err
-		}
-		children, err := t.scope(nil).Referring(cat, violation)
-		if err != nil {
-			return err
-		}
-		if again, err := t.awaitChildren(ctx, children); err != nil {
-			return err
-		} else if !again {
-			return plan.TranslateError(cat, nil, violation, plans.RawValues, t.ValueEnv(cat))
-		}
-	}
-}
-
-// blameParent is sqlfsm.Workspace.BlameParent on the committed state.
-func (t *Transaction) blameParent(ctx context.Context, violation *pgerr.Error) error {
-	committed, err := t.openSpace(ctx, nil)
-	if err != nil {
-		return err
-	}
-	defer committed.close()
-	if t.locals.pages.Count() > 0 {
-		if err := committed.AttachLocal(t.locals.pages); err != nil {
-			return err
-		}
-	}
-	return committed.BlameParent(violation, t.script.Wrote)
-}
-
-// awaitChildren takes the locks of rows that violate a deferred foreign key. again tells that it has waited for them, and that the
-// workspace has what their holders did.
-func (t *Transaction) awaitChildren(ctx context.Context, children []locks.Item) (again bool, err error) {
-	g, err := t.lockRows(ctx, locks.Request{Items: children})
-	if err != nil || !g.Waited || t.oneSnapshot() {
-		return false, err
-	}
-	return true, t.rebaseOnNewest(ctx)
-}
-
-func (t *Transaction) rebaseOnNewest(ctx context.Context) error {
-	if err := t.catchUp(ctx); err != nil {
-		return err
-	}
-	return t.rebase(ctx)
-}
-
-// followSchema makes the script fit the newest schema. Those who have to take turns: each that commits DDL
-// makes it necessary again for the others.
+// followSchema plans the script again for the newest schema. Transactions with DDL take turns at this, since each commit outdates the
+// plans of the others.
 func (t *Transaction) followSchema(ctx context.Context) error {
 	if t.changesSchema() {
-		t.ask(ctx, []locks.Item{locks.OnTurn(0)})
+		t.lockIfPossible(ctx, []locks.Item{locks.OnTurn(0)})
 	}
 	return t.rebaseOnNewest(ctx)
 }

@@ -65,12 +65,12 @@ func (t *Transaction) SetConstraints(ctx context.Context, p *Portal, some []uint
 		}
 		return t.checkImmediate(ctx)
 	}
-	if !t.stands() {
+	if !t.hasWorkspace() {
 		if err := t.freshen(ctx); err != nil {
 			return err
 		}
 	}
-	if err := t.enter(ctx); err != nil {
+	if err := t.ensureWorkspace(ctx); err != nil {
 		return err
 	}
 	st := t.step(p, script.Check)
@@ -99,7 +99,7 @@ func (t *Transaction) checkImmediate(ctx context.Context) error {
 
 // Violates tells whether the transaction has left rows that violate a deferred foreign key.
 func (t *Transaction) Violates(k *catalog.Constraint) bool {
-	return t.stands() && t.Deferred(k) && pgerr.Code(t.space.CheckConstraints(func(oid uint32) bool { return oid != k.OID })) == pgerr.ForeignKeyViolation
+	return t.hasWorkspace() && t.Deferred(k) && pgerr.Code(t.space.CheckConstraints(func(oid uint32) bool { return oid != k.OID })) == pgerr.ForeignKeyViolation
 }
 
 // deferredKeys is Deferred by the OIDs of a catalog. It is nil before SET CONSTRAINTS.

@@ -17,7 +17,7 @@
 // PostgreSQL's READ COMMITTED (manual, 13.2.1). A transaction that keeps one snapshot stays on it, and fails if the rows have changed.
 // The host fires the triggers and follows the foreign keys. It holds the changed rows back until they are many or a statement
 // could see them (unwritten.go). Then SQLite stores them in the workspace, and the transaction asks for the locks of their new keys
-// and of the rows that they refer to, in one message (run.go). The rows of a simple COPY are stored in the same way.
+// and of the rows that they refer to, in one message (writing.go). The rows of a simple COPY are stored in the same way.
 //
 // Straight to the log (straight.go). A simple write names its rows by key or VALUES, and the schema adds nothing to it that
 // SQLite cannot do. One outside of a block that asks nothing of its session is held until its transaction ends and then runs on every node
@@ -83,6 +83,6 @@
 //     date is made again. An old snapshot is seen through the newest schema (adopt.go).
 //  3. What runs in a workspace is given its environment with it (environment.go).
 //  4. A workspace has all steps of the script and all savepoints, or is not used before they
-//     are there (Transaction.enter).
+//     are there (Transaction.ensureWorkspace).
 //  5. Everything a transaction holds is released at its end, at the latest by Client.Close.
 package txn

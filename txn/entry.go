@@ -87,8 +87,8 @@ func (t *Transaction) entry(ctx context.Context, overflow *bulk.Overflow) (_ *ra
 	if !s.Writes() {
 		return &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: s.Ending}, nil
 	}
-	e := &raftlog.Entry{Moment: t.moment, Writes: s.Written(), ChangesSchema: t.changesSchema() || s.Replaced != nil, Rehearsed: t.stands()}
-	if t.stands() {
+	e := &raftlog.Entry{Moment: t.moment, Writes: s.Written(), ChangesSchema: t.changesSchema() || s.Replaced != nil, Rehearsed: t.hasWorkspace()}
+	if t.hasWorkspace() {
 		e.Dirties = t.space.Dirties()
 	}
 	if e.Unchanged = s.AheadConditions(); t.inWorkspace() {
@@ -161,9 +161,9 @@ func (t *Transaction) allSettings(state *settings.State) []raftlog.Setting {
 	return t.entrySettings(state, true)
 }
 
-// lockConditions say that nobody has written to the tables which the transaction has locked against all
-// writers. What it has copied from a table that it then drops depends on that, and so does what it has done ahead.
-// A long one that has dropped the checks of its locked rows must have had its locks all the time.
+// lockConditions returns the conditions that nobody has written to the tables which the transaction has locked against writers. Copies
+// of these tables, and work done ahead, rely on that. A transaction that has discarded the checks of its locked rows commits only if
+// its node has never lost its locks.
 func (t *Transaction) lockConditions() (conditions []raftlog.Condition) {
 	for _, it := range t.locks.Items() {
 		if it.BarsWriters() && t.script.Ending == nil {
@@ -198,7 +198,7 @@ func (t *Transaction) checkLockedNames(ctx context.Context) error {
 
 // costly tells whether applying the entry may take long.
 func (t *Transaction) costly() bool {
-	if t.stands() {
+	if t.hasWorkspace() {
 		return t.space.Costly()
 	}
 	return slices.ContainsFunc(t.script.Steps, func(st *script.Step) bool { return st.Plan.GoesOverRows() })

@@ -45,7 +45,7 @@ func (t *Transaction) fork(ctx context.Context) error {
 
 // leaveFork prepares ROLLBACK TO the savepoint with a number. Afterwards the transaction has a workspace that can go back there, or none.
 func (t *Transaction) leaveFork(savepoint int) {
-	if !t.stands() || savepoint >= t.space.forkedAt {
+	if !t.hasWorkspace() || savepoint >= t.space.forkedAt {
 		return
 	}
 	parent := t.space.parent

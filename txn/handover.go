@@ -198,7 +198,7 @@ func (t *Transaction) updateAgain(ctx context.Context, at int) error {
 
 // offers returns the raftlog.Entry.Notice that offers the hot rows of the transaction, or nil.
 func (t *Transaction) offers() ([]byte, error) {
-	if len(t.hot.awaited) == 0 || !t.handsOver() || !t.stands() || t.isPrepared() || t.script.Replaced != nil {
+	if len(t.hot.awaited) == 0 || !t.handsOver() || !t.hasWorkspace() || t.isPrepared() || t.script.Replaced != nil {
 		return nil, nil
 	}
 	var offers []locks.Offer

@@ -164,8 +164,8 @@ func (r *trial) load(ctx context.Context, b *build) error {
 	})
 }
 
-// catchUp follows the writers of a tracked build until they leave less than a piece. Where they stay ahead for as many rows as the
-// table had, twice over, it keeps patches out. After as many again it leaves the rest to the statement's entry.
+// catchUp applies the concurrent writes to a tracked build until less than a piece is left. If that has not converged after twice the
+// table's rows, it blocks large commits on the table. After as many rows again, it leaves the rest to the statement's entry.
 func (r *trial) catchUp(ctx context.Context, b *build) error {
 	rows := max(r.tx.largeBytes()/piecesInLarge/changeBytes, changesMin)
 	patience := 2*b.keys.Records + rows*rows

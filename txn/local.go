@@ -153,10 +153,10 @@ func (c *Client) enterLocal(ctx context.Context) error {
 	if c.tx == nil {
 		c.Begin(Implicit)
 	}
-	if err := cmp.Or(c.Flush(ctx), c.WriteHeldBack()); err != nil || c.tx.stands() {
+	if err := cmp.Or(c.Flush(ctx), c.WriteHeldBack()); err != nil || c.tx.hasWorkspace() {
 		return err
 	}
-	return cmp.Or(c.freshen(ctx), c.tx.enter(ctx))
+	return cmp.Or(c.freshen(ctx), c.tx.ensureWorkspace(ctx))
 }
 
 // AnalyzeLocal is ANALYZE of a local table. p is that statement.
@@ -230,7 +230,7 @@ func (t *Transaction) sealLocal(ctx context.Context) (err error) {
 	} else if err := t.pinNeeds(ctx, t.sealed.state.Relations()); err != nil {
 		return err
 	}
-	if err = t.enter(ctx); err == nil {
+	if err = t.ensureWorkspace(ctx); err == nil {
 		err = t.attachLocal()
 	}
 	if err == nil {
@@ -243,7 +243,7 @@ func (t *Transaction) sealLocal(ctx context.Context) (err error) {
 func (t *Transaction) checkLocalKeys(ctx context.Context) error {
 	if !t.script.ChangesLocal() {
 		return nil
-	} else if err := t.enter(ctx); err != nil {
+	} else if err := t.ensureWorkspace(ctx); err != nil {
 		return err
 	}
 	return t.checkDeferred(ctx)
@@ -265,7 +265,7 @@ func (t *Transaction) endLocal(ctx context.Context) error {
 // changeLocal runs a change of local relations that has no statement of the client, and was planned for a catalog.
 func (t *Transaction) changeLocal(ctx context.Context, st *plan.Statement, cat *catalog.Catalog) error {
 	p := &Portal{Plan: plans.New(st, ast.RawStmt{}, "", cat)}
-	if err := cmp.Or(t.protectQueries(ctx, p.Plan), t.enter(ctx)); err != nil {
+	if err := cmp.Or(t.protectQueries(ctx, p.Plan), t.ensureWorkspace(ctx)); err != nil {
 		return err
 	}
 	_, err := t.runWrite(ctx, p)
@@ -323,7 +323,7 @@ func (t *Transaction) replicate(ctx context.Context, p *Portal, all bool) (err e
 	what, rows := &plan.Replica{Local: state.Relations(), All: all}, t.step(p, script.Rows)
 	if err := t.protectQueries(ctx, p.Plan); err != nil {
 		return err
-	} else if err := t.enter(ctx); err != nil {
+	} else if err := t.ensureWorkspace(ctx); err != nil {
 		return err
 	} else if err := t.show(ctx, p, nil); err != nil {
 		return err

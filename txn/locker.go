@@ -60,7 +60,7 @@ type locker struct {
 	writes   int          // Transaction.writes when it began
 	locked   int          // how many rows it has locked
 	advances int          // how often the workspace has needed a newer state for it while it held ranges
-	view     view
+	refusals refusals
 	needed   raftlog.Index // the state that has all that the last holders of its locks did
 }
 
@@ -93,7 +93,7 @@ func (l *locker) Lock(b *exec.Batch) error {
 	k := &locking{locker: l, Batch: b, ctx: ctx, query: t.stepping, before: len(t.locks.Items()), foundAt: l.found.Index()}
 	k.back = t.aside()
 	defer func() { k.back() }()
-	if err := cmp.Or(t.makeRoom(), t.enter(ctx)); err != nil {
+	if err := cmp.Or(t.makeRoom(), t.ensureWorkspace(ctx)); err != nil {
 		return err
 	}
 	k.list()
@@ -321,7 +321,7 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 			r.Items = rowlocks.Condensed(t.locks, k.locked, r.Items, t.locksRanges() && k.advances < rangeAdvancesMax)
 		}
 		r.Inherits = k.portal.byKey != nil && k.portal.byKey.heir && len(k.asked) == 1 && r.Items[0].Key.Scope == locks.OneRow && r.Items[0].Mode == locks.ForNoKeyUpdate
-		got, err := t.lockFound(k.ctx, &k.view, t.space.Index, r)
+		got, err := t.lockFound(k.ctx, &k.refusals, t.space.Index, r)
 		if g.Join(got); g.Moved && !p.Rival {
 			return false, errMoved()
 		} else if err != nil {
@@ -423,13 +423,13 @@ func (t *Transaction) keepLocked(ctx context.Context, p *Portal, rows []rowlocks
 		if err := t.expectRows(ctx, p, rowlocks.ItemsOf(kept), !stale); err != nil {
 			return err
 		} else if stale {
-			return t.meetOthers(ctx)
+			return t.validateEarly(ctx)
 		}
 	}
 	if !stale || len(rows) == 0 {
 		return nil
 	}
-	if t.unmet = true; !t.isolated() { // the write finds out
+	if t.validation.due = true; !t.repeatableRead() { // the write finds out
 		return nil
 	}
 	changed, err := t.changedRows(ctx, rowlocks.ItemsOf(rows)) // before a trigger sees them

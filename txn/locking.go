@@ -179,15 +179,15 @@ type lockedTable struct {
 	relation *catalog.Relation // nil if it was dropped by then
 }
 
-// lockRows takes the locks of rows and keys. Later statements see what their last holders did. At REPEATABLE READ
-// it fails where they have updated a row since the snapshot, also to what it was, or replaced it by its like.
+// lockRows takes the locks of rows and keys, and has later statements see what the last holders committed. At REPEATABLE READ it fails
+// if others have updated or replaced one of the rows since the snapshot, even with equal values.
 func (t *Transaction) lockRows(ctx context.Context, r locks.Request) (locks.Grant, error) {
 	r.Patience, r.Yields = t.settings.CommitTimeout, t.yields
 	g, err := t.requestUnchanged(ctx, r)
 	if g.Inherited == nil { // An heir has the row without waiting for that state.
 		t.index = max(t.index, t.lastHeld(g))
 	}
-	if err != nil || !t.isolated() || r.Wait == locks.Skip || t.reader == nil || t.index <= t.reader.Index {
+	if err != nil || !t.repeatableRead() || r.Wait == locks.Skip || t.reader == nil || t.index <= t.reader.Index {
 		return g, err
 	}
 	if err := t.reachIndex(ctx, t.index); err != nil {
@@ -242,9 +242,9 @@ func (c *Client) request(ctx context.Context, r locks.Request) (g locks.Grant, e
 	return g, c.lockError(ctx, g)
 }
 
-// ask asks for locks that only spare somebody a conflict. Where it would wait for long, or for ever, the
-// client goes on without.
-func (c *Client) ask(ctx context.Context, items []locks.Item) locks.Grant {
+// lockIfPossible asks for locks that only make a conflict less likely. After locks.ReadsHeld, or in a deadlock, the client goes on
+// without them.
+func (c *Client) lockIfPossible(ctx context.Context, items []locks.Item) locks.Grant {
 	if g, ok := c.locks.Try(items); ok {
 		return g
 	}
@@ -279,7 +279,7 @@ func (t *Transaction) private(table uint32) bool {
 	return t.script.Made[table] || t.locks.Has(locks.OnTable(table, locks.AccessExclusive)) || t.locks.Has(locks.OnTable(table, locks.Exclusive))
 }
 
-// scope is that of a statement in the workspace of the moment.
+// scope returns what package rowlocks needs to know of a statement in the current workspace.
 func (t *Transaction) scope(p *plans.Plan) rowlocks.Scope {
 	return rowlocks.Scope{Workspace: t.space.Workspace, Holder: t.locks, Plan: p, Format: t.node.Store.Version(), Private: t.private}
 }

@@ -49,7 +49,7 @@ func (c *Client) ExportState(ctx context.Context, prefix string) (name string, l
 // CannotPin says why Pin must not be called, or returns "".
 func (t *Transaction) CannotPin() string {
 	switch {
-	case !t.isolated():
+	case !t.repeatableRead():
 		return "must be called in REPEATABLE READ isolation mode transaction"
 	case t.started():
 		return "must be called before any query"

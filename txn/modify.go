@@ -40,7 +40,7 @@ func (t *Transaction) runModify(ctx context.Context, p *Portal) (result raftlog.
 // checkNewestKeys ends a write that has taken rows out of its snapshot, because others have changed them. In the newest state they may still
 // refer to a key that it has taken away.
 func (t *Transaction) checkNewestKeys(ctx context.Context, p *Portal) error {
-	if !p.Plan.Effects.Has(effect.Deletes|effect.Updates) || t.script.Removals() > meetingRemovalsMax {
+	if !p.Plan.Effects.Has(effect.Deletes|effect.Updates) || t.script.Removals() > validatedRemovalsMax {
 		return nil
 	}
 	waits := func(oid uint32) bool {
@@ -49,7 +49,7 @@ func (t *Transaction) checkNewestKeys(ctx context.Context, p *Portal) error {
 	}
 	return t.onNewestState(ctx, 0, func() error {
 		if err := t.space.CheckConstraints(waits); err != nil {
-			return t.inTheWay(t.step(p, script.Check), err)
+			return t.replayError(t.step(p, script.Check), err)
 		}
 		return nil
 	})
@@ -194,7 +194,7 @@ func (t *Transaction) Change(ctx context.Context, p *Portal, of *plan.RowChange,
 
 // writingPart begins the write of such a part.
 func (t *Transaction) writingPart(ctx context.Context, p *Portal) (*writing, error) {
-	if err := cmp.Or(t.makeRoom(), t.protectQueries(ctx, p.Plan), t.enter(ctx)); err != nil {
+	if err := cmp.Or(t.makeRoom(), t.protectQueries(ctx, p.Plan), t.ensureWorkspace(ctx)); err != nil {
 		return nil, err
 	}
 	if err := t.freshPlan(ctx, p); err != nil {
@@ -290,7 +290,7 @@ func (t *Transaction) Assert(ctx context.Context, p *Portal, sets int, violation
 	if stale, err := t.behind(ctx, p.Plan); err != nil || !stale { // a constraint holds in the newest state
 		return nil, err
 	}
-	return nil, t.meetOthers(ctx)
+	return nil, t.validateEarly(ctx)
 }
 
 // firstRow returns the first of some rows, nil if there is none.
@@ -303,12 +303,12 @@ func firstRow(rows raftlog.Rows) []types.Value {
 }
 
 // Dangles tells whether any foreign key may miss a row.
-func (t *Transaction) Dangles() bool { return !t.stands() || t.space.Conn.DeferredForeignKeys() }
+func (t *Transaction) Dangles() bool { return !t.hasWorkspace() || t.space.Conn.DeferredForeignKeys() }
 
 // Forgive tells that no foreign key misses a row that it did not miss before. SQLite also counts a row that has been an orphan all along,
 // when the row is written again.
 func (t *Transaction) Forgive() {
-	if t.stands() {
+	if t.hasWorkspace() {
 		t.space.Conn.ForgiveForeignKeys()
 	}
 }

@@ -19,7 +19,7 @@ import (
 //
 // A row that has a new key already, or refers to one that is to go, counts as it is now, whatever the snapshot has. If
 // others have changed it since, a transaction at SERIALIZABLE is rebased. One at REPEATABLE READ takes the row out of its
-// workspace, and the newest state decides (meetOthers). PostgreSQL goes on showing the old row, even beside a new
+// workspace, and the newest state decides (validateEarly). PostgreSQL goes on showing the old row, even beside a new
 // one with its key. So the workspace keeps it in a table of rows that are gone, which later searches read, too. Who wants
 // to lock or change such a row gets 40001.
 //
@@ -49,7 +49,7 @@ func (w *writing) runOnSnapshot(ctx context.Context) (result raftlog.StatementRe
 		if err := w.beginAgain(ctx, attempt, rows); err != nil {
 			return result, err
 		}
-		if round > 0 && violation != nil && t.isolated() {
+		if round > 0 && violation != nil && t.repeatableRead() {
 			if err := w.clearAhead(ctx, violation.Code); err != nil {
 				return result, err
 			}
@@ -63,16 +63,16 @@ func (w *writing) runOnSnapshot(ctx context.Context) (result raftlog.StatementRe
 func (w *writing) outdatedObstacles(ctx context.Context, ended error) ([]locks.Item, error) {
 	t, p, code := w.tx, w.portal.Plan, pgerr.Code(ended)
 	refused := code == pgerr.UniqueViolation || code == pgerr.ForeignKeyViolation || conflicts(ended)
-	if skipped := ended == nil && w.stale && len(w.changes.Rivals) > 0; !refused && !skipped || t.space == nil {
+	if skipped := ended == nil && w.last.state != stateFresh && len(w.last.changes.Rivals) > 0; !refused && !skipped || t.space == nil {
 		return nil, nil
 	}
-	return t.outdatedRows(ctx, p, append(w.obstacles, t.scope(p).Met(w.changes)...))
+	return t.outdatedRows(ctx, p, append(w.last.obstacles, t.scope(p).Met(w.last.changes)...))
 }
 
 // beginAgain takes an attempt back and some rows out of the way. The write may search their table itself, and must still find them.
 func (w *writing) beginAgain(ctx context.Context, a attempt, rows []locks.Item) error {
 	t, p := w.tx, w.portal
-	if err := a.takeBack(); err != nil {
+	if err := a.rollBack(); err != nil {
 		return err
 	}
 	if err := t.remove(ctx, p.Plan, rows); err != nil {
@@ -127,55 +127,14 @@ func (w *writing) try(ctx context.Context, code string, note func(sqlfsm.Changes
 	}
 	// A trial that fails has still shown the rows up to there, and the write itself will report its failure.
 	_, rest, _ := t.record(ctx, w.step, operations, func(part sqlfsm.Changes) error { note(part); return nil })
-	if t.stands() {
+	if t.hasWorkspace() {
 		note(rest)
 		err = enforce()
 	}
-	if err := cmp.Or(err, attempt.takeBack(), context.Cause(ctx)); err != nil {
+	if err := cmp.Or(err, attempt.rollBack(), context.Cause(ctx)); err != nil {
 		return err
 	}
-	return t.enter(ctx)
-}
-
-// attempt is a run of a write that may have to be taken back.
-type attempt struct {
-	tx    *Transaction
-	steps int    // script.Script.Len before it
-	saved *space // the workspace that has a savepoint before it, or nil
-}
-
-// beginAttempt sets a savepoint only if the attempt is likely to be taken back, because earlier ones were. Most transactions never need one.
-// But one that takes attempts back again and again must not replay all that it has done each time.
-func (t *Transaction) beginAttempt(likely bool) (attempt, error) {
-	a := attempt{tx: t, steps: t.script.Len()}
-	if !likely || len(t.space.open) > 0 {
-		return a, nil
-	}
-	a.saved = t.space
-	return a, t.space.Savepoint(len(t.savepoints))
-}
-
-func (a attempt) hasSavepoint() bool { return a.saved != nil && a.saved == a.tx.space }
-
-// keep ends an attempt whose outcome stands.
-func (a attempt) keep() error {
-	if !a.hasSavepoint() {
-		return nil
-	}
-	return a.saved.Release(len(a.tx.savepoints))
-}
-
-// takeBack ends an attempt without a trace. Where it has no savepoint the workspace ends with it.
-func (a attempt) takeBack() error {
-	t := a.tx
-	if !t.script.CutTo(a.steps) {
-		return script.Conflict(nil)
-	}
-	if !a.hasSavepoint() {
-		t.closeSpace()
-		return nil
-	}
-	return cmp.Or(t.space.RollbackTo(len(t.savepoints)), a.keep())
+	return t.ensureWorkspace(ctx)
 }
 
 // clearWay gives a transaction that keeps one state a workspace without those of some rows that others have changed,
@@ -185,7 +144,7 @@ func (t *Transaction) clearWay(ctx context.Context, p *plans.Plan, rows []locks.
 		return false, err
 	}
 	if t.script.Len() > steps {
-		if err := (attempt{tx: t, steps: steps}).takeBack(); err != nil {
+		if err := (attempt{tx: t, steps: steps}).rollBack(); err != nil {
 			return false, err
 		}
 	}
@@ -205,7 +164,7 @@ func (t *Transaction) outdatedRows(ctx context.Context, p *plans.Plan, rows []lo
 	}
 	// Once PostgreSQL waits for the lock of a row, for ON CONFLICT or for a foreign key, it looks for no other.
 	settled := func(it locks.Item) bool {
-		return it.Key == t.metLock && (p.LocksRivals || p.Rival || it.Mode == locks.ForKeyShare)
+		return it.Key == t.awaitedRow && (p.LocksRivals || p.Rival || it.Mode == locks.ForKeyShare)
 	}
 	if slices.ContainsFunc(rows, settled) {
 		return nil, script.Conflict(nil)
@@ -215,14 +174,14 @@ func (t *Transaction) outdatedRows(ctx context.Context, p *plans.Plan, rows []lo
 
 // remove gives the transaction a workspace without such rows. If it has one, that must have nothing but the steps of the script.
 func (t *Transaction) remove(ctx context.Context, p *plans.Plan, rows []locks.Item) error {
-	if t.isolated() {
+	if t.repeatableRead() {
 		st := t.step(&Portal{Plan: p}, script.Check)
 		st.Removes = script.InOrder(rows)
 		st.OnSnapshot = rowlocks.Removal(st.Removes)
 		t.script.Push(st)
-		t.unmet, t.met = true, 0
+		t.validation.due, t.validation.spent = true, 0
 		// A statement may come here for each row, and must not replay all that it has done each time.
-		if t.stands() && t.onSnapshot() && len(t.space.open) == 0 {
+		if t.hasWorkspace() && t.onSnapshot() && len(t.space.open) == 0 {
 			err := (&replayer{tx: t}).run(ctx, st)
 			if err != nil {
 				t.loseWorkspace()
@@ -231,7 +190,7 @@ func (t *Transaction) remove(ctx context.Context, p *plans.Plan, rows []locks.It
 		}
 	}
 	t.closeSpace()
-	return t.enter(ctx)
+	return t.ensureWorkspace(ctx)
 }
 
 // showGone has a statement planned so that it finds the rows that are gone.
@@ -268,45 +227,6 @@ func (t *Transaction) AwaitRows(ctx context.Context, p *plans.Plan, waits []lock
 		return false, err
 	}
 	return true, t.advanceAmid(ctx)
-}
-
-// obstructed is the error of a step that does not fit another state for a row that has its key there.
-type obstructed struct {
-	error
-	waits []locks.Item
-}
-
-func (o obstructed) Unwrap() error { return o.error }
-
-// tryUnobstructed is tryNewestState. While others are changing the row that is in the way there, it waits and tries again.
-// It does not hold its locks after the first so many while it waits.
-func (t *Transaction) tryUnobstructed(ctx context.Context, keeps int) error {
-	for round := 0; ; round++ {
-		err := t.tryNewestState(ctx, 0)
-		o, ok := errors.AsType[obstructed](err)
-		if !ok || round == clearingsMax {
-			return err
-		}
-		later := append([]locks.Item(nil), t.locks.Items()[keeps:]...)
-		t.locks.Cut(keeps)
-		if g, failure := t.lockRows(ctx, locks.Request{Items: o.waits}); failure != nil || !g.Waited {
-			return cmp.Or(failure, o.error)
-		}
-		if err := t.reachIndex(ctx, t.index); err != nil {
-			return err
-		}
-		if later == nil {
-			continue
-		} else if err := t.tryNewestState(ctx, 0); err != nil { // it would wait for the later locks in vain, and might close a circle
-			return err
-		}
-		if _, err := t.lockRows(ctx, locks.Request{Items: later}); err != nil {
-			return err
-		}
-		if err := t.reachIndex(ctx, t.index); err != nil {
-			return err
-		}
-	}
 }
 
 // conflicts tells whether the transaction would succeed if it ran again.

@@ -15,7 +15,7 @@ import (
 // They are the records of one spool, in memory up to work_mem. Each begins with the number of its duty.
 
 // Duty is what is to be done for each of many events: a trigger is fired, or the query of a constraint runs. With neither, the parents
-// of a foreign key are locked (parents.go).
+// of a foreign key are locked (deferredkeys.go).
 type Duty struct {
 	Constraint *catalog.Constraint
 	Of         *plan.RowChange

@@ -200,7 +200,7 @@ func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*ca
 	if err == nil || !plans.MayBeStale(err) {
 		return err
 	}
-	if t := c.tx; t != nil && t.schema() != nil && t.oneSnapshot() && !t.isolated() {
+	if t := c.tx; t != nil && t.schema() != nil && t.oneSnapshot() && !t.repeatableRead() {
 		return err
 	}
 	if failure := c.catchUp(ctx); failure != nil {
@@ -230,10 +230,10 @@ func (t *Transaction) followOthers(ctx context.Context) error {
 	if t.script.Schema().Base == uint64(newest) {
 		return nil
 	}
-	if err := t.Flush(ctx); err != nil || t.stands() && t.space.Schema == newest {
+	if err := t.Flush(ctx); err != nil || t.hasWorkspace() && t.space.Schema == newest {
 		return err
 	}
-	if t.isolated() {
+	if t.repeatableRead() {
 		return t.followOnSnapshot(ctx)
 	}
 	return t.rebase(ctx)
@@ -244,9 +244,9 @@ func (t *Transaction) followOthers(ctx context.Context) error {
 // state sees that through the newest schema.
 func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
 	if t.oneSnapshot() && !t.changesSchema() {
-		return t.refreshBack(ctx, p)
+		return t.planForSnapshot(ctx, p)
 	}
-	if t.isolated() && (p.Plan.Kind == plan.Schema || t.node.Store.Changed(p.Plan.Touches, t.reader.Index)) {
+	if t.repeatableRead() && (p.Plan.Kind == plan.Schema || t.node.Store.Changed(p.Plan.Touches, t.reader.Index)) {
 		if err := t.followOthers(ctx); err != nil {
 			return err
 		}
@@ -265,8 +265,8 @@ func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
 				return err
 			}
 		}
-		if t.isolated() {
-			return t.refreshBack(ctx, p)
+		if t.repeatableRead() {
+			return t.planForSnapshot(ctx, p)
 		}
 		older := !t.changesSchema() && p.Plan.NewerThan(t.space.Schema)
 		if !older && (t.admitted == admitted || t.oneSnapshot() || !t.lacks(t.admitted, p.Plan)) {

@@ -49,7 +49,7 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 		if err := c.tx.holdReads(ctx, p.Plan); err != nil {
 			return err
 		}
-		defer c.tx.rest()
+		defer c.tx.startIdleTimer()
 	} else if c.tx != nil && (way != readWorkspace || p.Plan.ReadsShared()) {
 		c.tx.reads.shown = true
 	}
@@ -89,7 +89,7 @@ func (c *Client) ReadAgain(ctx context.Context, p *Portal) error {
 // readPinned starts a query on the state of the one that has called its function.
 func (c *Client) readPinned(ctx context.Context, p *Portal) error {
 	q := c.pinned
-	if t := c.tx; t != nil && t.stands() && t.spaceOf(q) == t.space {
+	if t := c.tx; t != nil && t.hasWorkspace() && t.spaceOf(q) == t.space {
 		if err := t.showLocal(ctx, p); err != nil {
 			return err
 		}
@@ -98,7 +98,7 @@ func (c *Client) readPinned(ctx context.Context, p *Portal) error {
 		st := t.step(p, script.Check)
 		st.Reads = replicatedAmong(p.Plan, p.Plan.ReadsRelations)
 		t.push(st)
-	} else if t != nil && t.isolated() && q.InWorkspace() {
+	} else if t != nil && t.repeatableRead() && q.InWorkspace() {
 		if err := t.showGone(ctx, p); err != nil {
 			return err
 		}
@@ -134,9 +134,9 @@ func (t *Transaction) readSnapshot(ctx context.Context, p *Portal) error {
 		if err != nil {
 			return err
 		}
-		if _, adopts, _ := s.For(p.Plan, p.Plan.Catalog); adopts && t.isolated() {
+		if _, adopts, _ := s.For(p.Plan, p.Plan.Catalog); adopts && t.repeatableRead() {
 			return t.readWorkspace(ctx, p)
-		} else if err := t.refreshBack(ctx, p); err != nil {
+		} else if err := t.planForSnapshot(ctx, p); err != nil {
 			return err
 		}
 	}
@@ -218,7 +218,7 @@ func (t *Transaction) readWorkspace(ctx context.Context, p *Portal) error {
 // version of that row, so the query need not ask how new its state must be.
 func (t *Transaction) hasChangedRow(p *Portal) bool {
 	rowid := p.Plan.RowID.Of(p.Params)
-	return p.Plan.Simple && rowid.Kind == types.Int && !t.oneSnapshot() && t.stands() &&
+	return p.Plan.Simple && rowid.Kind == types.Int && !t.oneSnapshot() && t.hasWorkspace() &&
 		t.changed.Has(sqlfsm.RowID{Relation: p.Plan.ReadsRelations[0], Row: rowid.Int64()})
 }
 

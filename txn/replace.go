@@ -112,7 +112,7 @@ func (t *Transaction) worthSendingAhead(ctx context.Context) (a sentAhead, err e
 	if len(weights) == 0 {
 		return a, nil
 	}
-	if err := t.enter(ctx); err != nil {
+	if err := t.ensureWorkspace(ctx); err != nil {
 		return a, err
 	}
 	cat, err := t.Catalog(ctx)

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
@@ -35,7 +34,7 @@ type replayer struct {
 	replans bool             // the transaction's DDL was planned for another one
 }
 
-// replayOrLose has the workspace, which has nothing of the script yet, run it. It is lost if that fails.
+// replayOrLose runs the script in a workspace that has none of it yet. If that fails, the transaction has no workspace afterwards.
 func (t *Transaction) replayOrLose(ctx context.Context) error {
 	was := t.script.Steps
 	if err := t.replay(ctx, t.state); err != nil {
@@ -151,7 +150,7 @@ func (r *replayer) run(ctx context.Context, st *script.Step) error {
 	}
 	if st.Form == script.Rows && !st.Open { // others may have given a row children, or taken its parent
 		if err := t.space.CheckConstraints(func(constraint uint32) bool { return r.defers(st, constraint) }); err != nil {
-			return t.inTheWay(st, err)
+			return t.replayError(st, err)
 		}
 	}
 	return r.operations(ctx, st, allOf(st.Sequences))
@@ -232,10 +231,10 @@ func (r *replayer) operations(ctx context.Context, st *script.Step, operations s
 	})
 }
 
-// failure is inTheWay, with the locks that wait for a row which has the key.
+// failure is replayError, with the locks that wait for a row which has the key.
 func (r *replayer) failure(st *script.Step, raw error) error {
 	t := r.tx
-	err := t.inTheWay(st, raw)
+	err := t.replayError(st, raw)
 	if t.space != nil && pgerr.Code(raw) == pgerr.UniqueViolation {
 		there := rowlocks.Scope{Workspace: t.space.Workspace, Plan: st.Plan, Private: t.private}
 		if waits, _ := there.InTheWay(rowlocks.Violation(raw)); waits != nil { // without them it fails at once
@@ -245,10 +244,9 @@ func (r *replayer) failure(st *script.Step, raw error) error {
 	return err
 }
 
-// inTheWay is the error of a step that fails on another state than it ran on. Where its statement would
-// do something else there, and not nothing, the transaction is to be repeated, as in PostgreSQL: the row
-// that it refers to has gone, an action had to reach further, ON CONFLICT has a row.
-func (t *Transaction) inTheWay(st *script.Step, err error) error {
+// replayError returns the client's error for a step that fails on a newer state. As in PostgreSQL, that is 40001 where the statement
+// would have acted otherwise: a parent has gone, a cascade would reach more rows, or ON CONFLICT would find a row.
+func (t *Transaction) replayError(st *script.Step, err error) error {
 	e, ok := errors.AsType[*pgerr.Error](err)
 	switch {
 	case sqlfsm.RowDiffers(err):
@@ -265,55 +263,4 @@ func (t *Transaction) inTheWay(st *script.Step, err error) error {
 // reaches tells whether a table, given by its physical name, is among some.
 func reaches(tables []uint32, physical string) bool {
 	return slices.ContainsFunc(tables, func(oid uint32) bool { return catalog.TablePhysical(oid) == physical })
-}
-
-// A transaction that keeps one state meets the others while that costs less than meetingFree and
-// meetingShare times as long as it has run. Each step that takes rows out of its snapshot renews that allowance, so the
-// meetings also end after meetingRemovalsMax such steps. After that COMMIT finds what they would have.
-const (
-	meetingFree        = 20 * time.Millisecond
-	meetingShare       = 4
-	meetingRemovalsMax = 100
-)
-
-// meetOthers tries the script of a transaction that keeps one state on the newest, so that its client
-// learns at the statement what COMMIT would find: that others have changed its rows since the snapshot, or
-// taken its keys (Berenson and others, A Critique of ANSI SQL Isolation Levels, 1995).
-func (t *Transaction) meetOthers(ctx context.Context) error {
-	return t.meetKeeping(ctx, len(t.locks.Items()))
-}
-
-// meetKeeping is meetOthers for a transaction that may wait with only so many of its locks.
-func (t *Transaction) meetKeeping(ctx context.Context, keeps int) error {
-	began := t.node.Now()
-	t.unmet = false
-	lasted := time.Duration(raftlog.Microseconds(began)-t.moment.Time) * time.Microsecond
-	if t.met > meetingFree+meetingShare*(lasted-t.met) || t.script.Removals() > meetingRemovalsMax {
-		return nil
-	}
-	defer func() { t.met += t.node.Now().Sub(began) }()
-	err := t.tryUnobstructed(ctx, keeps)
-	if pgerr.Code(err) == pgerr.UniqueViolation && t.comparesReads() { // it may have read that the key is free
-		err = t.tryNewestState(ctx, t.state)
-	}
-	return err
-}
-
-// tryNewestState is replay in a workspace of its own. The transaction stays as it is.
-func (t *Transaction) tryNewestState(ctx context.Context, since raftlog.Index) error {
-	return t.onNewestState(ctx, since, func() error { return nil })
-}
-
-// onNewestState is tryNewestState, after which f runs there.
-func (t *Transaction) onNewestState(ctx context.Context, since raftlog.Index, f func() error) (err error) {
-	here, steps := t.space, t.script.Steps
-	defer func() { t.space, t.script.Steps = here, steps }()
-	if t.space, err = t.openSpace(ctx, nil); err != nil {
-		return err
-	}
-	defer t.closeSpace()
-	if err := t.replay(ctx, since); err != nil {
-		return err
-	}
-	return f()
 }

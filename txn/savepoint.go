@@ -127,7 +127,7 @@ func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 	undone := t.script.Cut(to.steps)
 	t.changed.Cut(to.changed)
 	var reached raftlog.Index
-	if t.stands() {
+	if t.hasWorkspace() {
 		reached = t.space.Index
 	}
 	t.leaveFork(at)

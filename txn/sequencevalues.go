@@ -235,7 +235,7 @@ type workspaceSequences struct {
 
 // own returns the sequences of the workspace that the transaction stands on.
 func (q workspaceSequences) own() builtin.Sequences {
-	if q.tx.stands() {
+	if q.tx.hasWorkspace() {
 		return q.tx.space.sequences
 	}
 	return q.first

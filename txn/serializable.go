@@ -33,7 +33,7 @@ import (
 //
 // Where others write to the same tables that often fails. So the transaction holds the tables that it has
 // read (locks.SIRead), and the entries of others that change them wait before they go to the log
-// (land): some milliseconds, and no longer than locks.ReadsHeld, or ReadsHeldAsleep while the
+// (lockForCommit): some milliseconds, and no longer than locks.ReadsHeld, or ReadsHeldAsleep while the
 // client does nothing. Only entries wait, never statements; and not those of transactions that hold reads
 // themselves. Of two that read what the other changes one has to fail, and should do so at once.
 //
@@ -241,7 +241,7 @@ func (t *Transaction) keepReads(ctx context.Context, undone []*script.Step) erro
 // readAgain gives the queries of a step the digests that they have without the writes that were undone, so
 // that others' changes are still noticed. It tells whether that could be done.
 func (t *Transaction) readAgain(ctx context.Context, st *script.Step) bool {
-	if !t.stands() || st.Catalog.Replicated() != t.schema() && st.Plan.Private {
+	if !t.hasWorkspace() || st.Catalog.Replicated() != t.schema() && st.Plan.Private {
 		return false
 	} else if st.Rerun != nil && st.Rerun.Done {
 		digest, err := t.rerun(ctx, st)
@@ -277,7 +277,7 @@ func (t *Transaction) checkReads(ctx context.Context, again bool) error {
 		return err
 	}
 	if again {
-		g.Join(t.ask(ctx, locks.OnTables(read, locks.SIRead)))
+		g.Join(t.lockIfPossible(ctx, locks.OnTables(read, locks.SIRead)))
 	}
 	if err := t.reachIndex(ctx, max(t.index, g.AsNewAs())); err != nil || !again && !t.node.Store.Changed(read, t.state) {
 		return err
@@ -303,14 +303,14 @@ func (t *Transaction) holdReads(ctx context.Context, p *plans.Plan) error {
 	if !t.comparesReads() || t.ReadOnly {
 		return nil
 	}
-	t.wake()
+	t.stopIdleTimer()
 	r, wrote := &t.reads, p.Kind != plan.Read || len(t.script.Wrote) > 0
 	r.Note(p, wrote)
 	if r.held == len(r.Tables) || !wrote && p.Last.Load() {
 		return nil
 	}
 	fresh := r.Tables[r.held:]
-	g := t.ask(ctx, locks.OnTables(fresh, locks.SIRead))
+	g := t.lockIfPossible(ctx, locks.OnTables(fresh, locks.SIRead))
 	r.held = len(r.Tables)
 	t.index = max(t.index, g.AsNewAs()) // a state that is taken later is as new
 	// What only reads is never refused, and might be in a newer state.
@@ -323,15 +323,15 @@ func (t *Transaction) holdReads(ctx context.Context, p *plans.Plan) error {
 	return t.rebase(ctx)
 }
 
-// rest tells that it is the client's turn.
-func (t *Transaction) rest() {
-	if t.wake(); t.reads.held > 0 {
+// startIdleTimer has the SIRead locks expire if the client sends nothing for locks.ReadsHeldAsleep.
+func (t *Transaction) startIdleTimer() {
+	if t.stopIdleTimer(); t.reads.held > 0 {
 		t.reads.asleep = time.AfterFunc(locks.ReadsHeldAsleep, t.locks.Lapser(t.reads.Tables[:t.reads.held]))
 	}
 }
 
-// wake tells that the client has come back.
-func (t *Transaction) wake() {
+// stopIdleTimer keeps these locks, since the client has sent its next statement.
+func (t *Transaction) stopIdleTimer() {
 	if t.reads.asleep != nil {
 		t.reads.asleep.Stop()
 		t.reads.asleep = nil

@@ -18,7 +18,7 @@ import (
 // its snapshot before it waits, as in PostgreSQL.
 func (c *Client) lockBehindSnapshot(ctx context.Context, p *plans.Plan, items []locks.Item) error {
 	t, query := c.tx, p.Kind == plan.Read && !p.LocksRows()
-	if t == nil || !t.isolated() || !t.Explicit() || t.reader != nil || t.inWorkspace() {
+	if t == nil || !t.repeatableRead() || !t.Explicit() || t.reader != nil || t.inWorkspace() {
 		return c.lockTables(ctx, items, locks.Block, query)
 	}
 	if _, free := c.locks.Try(items); !free {
@@ -46,7 +46,7 @@ func (t *Transaction) dropUnfitSnapshot(ctx context.Context, p *plans.Plan) erro
 			return err
 		}
 	}
-	if !runs || adopts && !t.isolated() {
+	if !runs || adopts && !t.repeatableRead() {
 		t.reader.Release()
 		t.reader, t.seen = nil, seen{}
 	}
@@ -56,7 +56,7 @@ func (t *Transaction) dropUnfitSnapshot(ctx context.Context, p *plans.Plan) erro
 // Reserve is the part of PREPARE in a transaction: it locks the tables that the statement names, and takes the snapshot.
 func (c *Client) Reserve(ctx context.Context, p *plans.Plan) error {
 	err := c.lockBehindSnapshot(ctx, p, p.TableLocks)
-	if t := c.tx; err == nil && t != nil && t.isolated() && !t.inWorkspace() {
+	if t := c.tx; err == nil && t != nil && t.repeatableRead() && !t.inWorkspace() {
 		t.Queried()
 		return cmp.Or(c.freshen(ctx), t.takeSnapshot(ctx))
 	}
@@ -69,7 +69,7 @@ func (t *Transaction) onSnapshot() bool { return t.reader != nil && t.space.Inde
 // requestUnchanged is request for rows. At REPEATABLE READ it looks at each row that others hold before it waits
 // and afterwards, and waits no further if that has changed since the snapshot: the transaction fails in any case.
 func (t *Transaction) requestUnchanged(ctx context.Context, r locks.Request) (g locks.Grant, err error) {
-	if !t.isolated() || r.Wait != locks.Block || len(r.Items) == 0 {
+	if !t.repeatableRead() || r.Wait != locks.Block || len(r.Items) == 0 {
 		return t.request(ctx, r)
 	}
 	check := func(it locks.Item) error {
@@ -91,7 +91,7 @@ func (t *Transaction) requestUnchanged(ctx context.Context, r locks.Request) (g 
 		}
 		unchanged := locks.Request{Items: []locks.Item{{Key: busy.Key, Mode: locks.AwaitChange}}, Wait: locks.Fail, Patience: r.Patience}
 		if busy.Mode == locks.ForKeyShare || t.locks.Acquire(ctx, unchanged).Outcome == locks.Granted {
-			t.metLock = busy.Key
+			t.awaitedRow = busy.Key
 		}
 		next := slices.Index(left, busy) + 1
 		r.Items, r.Wait, left = left[:next], locks.Block, left[next:]
@@ -106,7 +106,7 @@ func (t *Transaction) requestUnchanged(ctx context.Context, r locks.Request) (g 
 // checkUnchanged fails if one of the rows that some locks are for is not in the newest state what it is in the
 // snapshot of a transaction at REPEATABLE READ.
 func (t *Transaction) checkUnchanged(ctx context.Context, items []locks.Item) error {
-	if !t.isolated() {
+	if !t.repeatableRead() {
 		return nil
 	}
 	changed, err := t.changedRows(ctx, items)
@@ -126,10 +126,10 @@ func (t *Transaction) changedRows(ctx context.Context, items []locks.Item) (_ []
 	var state rowlocks.State
 	own := t.lacksRow
 	switch {
-	case t.isolated() && t.reader != nil:
+	case t.repeatableRead() && t.reader != nil:
 		state.Conn, state.Index = t.reader.Conn, t.reader.Index
 		state.Catalog, err = t.node.Catalogs.At(t.reader.Conn, t.reader.Schema)
-	case t.comparesReads() && t.stands(): // only the workspace has that state, with the rows that it has locked and changed
+	case t.comparesReads() && t.hasWorkspace(): // only the workspace has that state, with the rows that it has locked and changed
 		state.Conn, state.Index = t.space.Conn, t.space.Index
 		state.Catalog, err = t.Catalog(ctx)
 		own = func(it locks.Item) bool { return t.locks.Covers(locks.Item{Key: it.Key, Mode: locks.ForShare}) }

@@ -41,8 +41,8 @@ func (c *Client) ownSpace() *spill.Space {
 	return &c.changes
 }
 
-// shed comes before each row is added to the result of p. It moves those so far to a file where they are many.
-func (c *Client) shed(p *Portal, rows *raftlog.Rows) error {
+// spillResult comes before each row is added to the result of p. It moves those so far to a file where they are many.
+func (c *Client) spillResult(p *Portal, rows *raftlog.Rows) error {
 	if int64(len(rows.Data)) <= c.rowsBytes() {
 		return nil
 	}
@@ -55,7 +55,7 @@ func (c *Client) AddRow(p *Portal, rows *raftlog.Rows, row []types.Value) error 
 		row = make([]types.Value, 1)
 	}
 	rows.Columns = len(row)
-	err := c.shed(p, rows)
+	err := c.spillResult(p, rows)
 	rows.Append(row)
 	return err
 }

@@ -31,8 +31,8 @@ func (t *Transaction) staleFor(ctx context.Context, p *plans.Plan) (stale bool, 
 	switch {
 	case p.GoesByLocks() && !t.oneSnapshot():
 		err = t.reach(ctx, raftlog.OnlySchema)
-		return t.stands() && t.lacks(t.admitted, p), err
-	case !t.stands():
+		return t.hasWorkspace() && t.lacks(t.admitted, p), err
+	case !t.hasWorkspace():
 		return false, t.freshen(ctx)
 	case t.oneSnapshot():
 		return false, nil
@@ -45,7 +45,7 @@ func (t *Transaction) takeState(ctx context.Context, p *Portal, stale bool) (err
 	if stale {
 		err = t.advance(ctx)
 	} else {
-		err = t.enter(ctx)
+		err = t.ensureWorkspace(ctx)
 	}
 	if err != nil {
 		return err
@@ -104,15 +104,15 @@ func (t *Transaction) lacks(index raftlog.Index, p *plans.Plan) bool {
 	return t.space.Index < index && (p.Effects.Has(effect.SequenceRows|effect.ReadsByCalls) || t.node.Store.Changed(p.Touches, t.space.Index))
 }
 
-// enter sees to it that there is a workspace which has all that the transaction did.
-func (t *Transaction) enter(ctx context.Context) error {
-	if t.stands() {
+// ensureWorkspace gives the transaction a workspace with all its changes, unless it has one.
+func (t *Transaction) ensureWorkspace(ctx context.Context) error {
+	if t.hasWorkspace() {
 		return nil
 	}
 	if err := t.reachIndex(ctx, t.index); err != nil {
 		return err
 	}
-	if !t.isolated() && (t.reader == nil || t.state != 0) {
+	if !t.repeatableRead() && (t.reader == nil || t.state != 0) {
 		return t.rebase(ctx)
 	}
 	t.closeSpace()
@@ -146,4 +146,11 @@ func (t *Transaction) takeSnapshot(ctx context.Context) (err error) {
 		t.reader, err = t.node.Store.Reader(ctx)
 	}
 	return err
+}
+
+func (t *Transaction) rebaseOnNewest(ctx context.Context) error {
+	if err := t.catchUp(ctx); err != nil {
+		return err
+	}
+	return t.rebase(ctx)
 }

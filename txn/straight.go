@@ -105,7 +105,7 @@ func answer(writes []heldWrite, results []raftlog.StatementResult, failure error
 func (t *Transaction) commitHeld(ctx context.Context) error {
 	for range replansMax {
 		before := len(t.locks.Items())
-		if err := t.land(ctx); err != nil {
+		if err := t.lockForCommit(ctx); err != nil {
 			return err
 		}
 		if !t.lockStraight() {

@@ -30,7 +30,7 @@ const (
 	Committed              // by RELEASE of cockroach_restart; waits for COMMIT
 )
 
-// Transaction is one in progress.
+// Transaction is a client's transaction in progress.
 type Transaction struct {
 	*Client
 	Modes
@@ -64,18 +64,15 @@ type Transaction struct {
 	left  []*space      // earlier ones, which queries may still read
 	state raftlog.Index // that the script has run on last; 0 before the first workspace
 	// standing says that the node has kept its locks since before the first workspace.
-	standing raftlog.Condition
-	reader   *sqlfsm.Reader // the one snapshot of a transaction that keeps one, unless its workspace does
-	seen     seen
-	metLock  locks.Key // the last row that its write has waited for: FOR KEY SHARE, or while another had only locked it
-	// takesBack tells that a write has had to run again on a newer state.
-	takesBack bool
-	// unmet tells that rows were locked which others may have changed since that snapshot, and met is how long
-	// it has looked for such changes (meetOthers).
-	unmet bool
-	met   time.Duration
-	reads heldReads
-	hot   hotRows
+	standing   raftlog.Condition
+	reader     *sqlfsm.Reader // the one snapshot of a transaction that keeps one, unless its workspace does
+	seen       seen
+	awaitedRow locks.Key // the last row that its write has waited for: FOR KEY SHARE, or while another had only locked it
+	// hasRetried tells that a write has had to run again on a newer state.
+	hasRetried bool
+	validation validation
+	reads      heldReads
+	hot        hotRows
 
 	created []plan.OnCommit // script.Created, from the begin of COMMIT on
 	sealed  sealed          // likewise
@@ -101,7 +98,7 @@ func (c *Client) Begin(phase Phase) *Transaction {
 
 // release gives up what the transaction holds. It changes no settings.
 func (t *Transaction) release(committed bool) {
-	t.wake()
+	t.stopIdleTimer()
 	if !t.keepsLocks {
 		t.unlock(t.committed)
 	}
@@ -153,7 +150,7 @@ func (c *Client) Fail() {
 	} else {
 		t.phase = Doomed
 	}
-	t.wake()
+	t.stopIdleTimer()
 	switch n := len(t.savepoints); {
 	case n == 0: // it cannot be committed any more
 		t.releaseAdvisory(0)
@@ -200,8 +197,8 @@ func (t *Transaction) oneSnapshot() bool {
 	return t.Isolation == ast.RepeatableRead || t.Isolation == ast.Serializable
 }
 
-// isolated tells whether the transaction has snapshot isolation, as PostgreSQL's REPEATABLE READ.
-func (t *Transaction) isolated() bool { return t.Isolation == ast.RepeatableRead }
+// repeatableRead tells whether the transaction has snapshot isolation. SERIALIZABLE does not count.
+func (t *Transaction) repeatableRead() bool { return t.Isolation == ast.RepeatableRead }
 
 // step makes the step of a statement that runs in the workspace only.
 func (t *Transaction) step(p *Portal, form script.Form) *script.Step {
@@ -243,7 +240,7 @@ func (t *Transaction) keepLists(p *Portal) {
 	}
 }
 
-// schema is that after the transaction's own DDL, nil without any. It lacks the local relations.
+// schema returns the catalog after the transaction's own DDL, without the local relations. It returns nil if there was no DDL.
 func (t *Transaction) schema() *catalog.Catalog { return t.script.Schema().Catalog }
 
 // changesSchema tells whether the transaction has DDL of its own.
@@ -252,9 +249,8 @@ func (t *Transaction) changesSchema() bool { return t.script.Schema().Changed }
 // Listen makes a change of what the client listens to when the transaction commits.
 func (t *Transaction) Listen(change notify.Change) { t.listens = append(t.listens, change) }
 
-// Queried notes that a statement of the transaction sees data: what its queries have been
-// promised stays.
+// Queried notes that a statement has seen data. The isolation level cannot change afterwards.
 func (t *Transaction) Queried() { t.queried = true }
 
-// Began is when the transaction did, in microseconds since 2000-01-01.
+// Began returns when the transaction began, in microseconds since 2000-01-01.
 func (t *Transaction) Began() int64 { return t.moment.Time }

@@ -100,7 +100,7 @@ func (t *Transaction) expectReads(ctx context.Context) error {
 	if !slices.ContainsFunc(t.script.Steps, readsByExecutor) {
 		return nil
 	}
-	if err := cmp.Or(t.Flush(ctx), t.enter(ctx)); err != nil {
+	if err := cmp.Or(t.Flush(ctx), t.ensureWorkspace(ctx)); err != nil {
 		return err
 	}
 	cat, err := t.Catalog(ctx)

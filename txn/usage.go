@@ -143,7 +143,7 @@ func (c *Client) measure(r *catalog.Relation, trees []cumulative.Tree) (sum cumu
 	var of func(cumulative.Tree) (cumulative.Size, error)
 	if c.NoteUse(r); r.IsLocal() {
 		of = c.measureLocal
-	} else if t := c.tx; t != nil && t.stands() && (t.changesSchema() || c.Changes(r.OID).Rows() > 0) {
+	} else if t := c.tx; t != nil && t.hasWorkspace() && (t.changesSchema() || c.Changes(r.OID).Rows() > 0) {
 		of = func(tree cumulative.Tree) (cumulative.Size, error) { return cumulative.Measure(t.space.Conn, tree) }
 	} else {
 		ctx := c.Running()

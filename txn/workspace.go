@@ -110,8 +110,8 @@ func (t *Transaction) closeAll() {
 	t.left = nil
 }
 
-// stands tells whether there is a workspace. It has all that the transaction did.
-func (t *Transaction) stands() bool { return t.space != nil }
+// hasWorkspace tells whether there is a workspace. It has all that the transaction did.
+func (t *Transaction) hasWorkspace() bool { return t.space != nil }
 
 // inWorkspace tells whether the transaction has done something in a workspace.
 func (t *Transaction) inWorkspace() bool { return t.space != nil || t.state != 0 }
@@ -278,7 +278,7 @@ func (t *Transaction) spaceOf(q *resultset.Query) *space {
 
 // protectQueries leaves the workspace to its queries, if they would see a write.
 func (t *Transaction) protectQueries(ctx context.Context, p *plans.Plan) error {
-	if !t.stands() || !t.space.disturbs(p) {
+	if !t.hasWorkspace() || !t.space.disturbs(p) {
 		return nil
 	}
 	return t.fork(ctx)

@@ -136,7 +136,7 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 	if err := t.holdReads(ctx, p.Plan); err != nil {
 		return result, err
 	}
-	defer t.rest()
+	defer t.startIdleTimer()
 	if err := cmp.Or(t.prepareLocks(ctx, p.Plan), t.protectQueries(ctx, p.Plan)); err != nil {
 		return result, err
 	}
@@ -144,7 +144,7 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 	if err := t.viewFor(ctx, p); err != nil {
 		return result, err
 	}
-	if t.metLock = (locks.Key{}); p.Plan.Target != 0 {
+	if t.awaitedRow = (locks.Key{}); p.Plan.Target != 0 {
 		t.writes++
 	}
 	if p.Plan.Modify == nil {
