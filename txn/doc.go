@@ -14,7 +14,7 @@
 // these rows (renew.go). Where keys have changed, it imports all rows that others have changed (advance.go). If that is cheaper,
 // the transaction is rebased instead: it puts its own row changes on the newest state (replay.go).
 // The query stays on the old state, and computes only the changed rows again. That is
-// PostgreSQL's READ COMMITTED (manual, 13.2.1). A transaction that keeps one snapshot stays on it, and fails if the rows have changed.
+// PostgreSQL's READ COMMITTED (manual, 13.2.1). A transaction that keeps one snapshot stays on it, and fails if the rows have changed (validate.go).
 // The host fires the triggers and follows the foreign keys. It holds the changed rows back until they are many or a statement
 // could see them (unwritten.go). Then SQLite stores them in the workspace, and the transaction asks for the locks of their new keys
 // and of the rows that they refer to, in one message (writing.go). The rows of a simple COPY are stored in the same way.
@@ -57,7 +57,7 @@
 // workspace and all others from the newest snapshot (overlaid.go), unless an import or a rebase is cheaper.
 //
 // A query keeps the workspace that it began in, and never sees what is written later. So before a write to a table that an open
-// query may still read, the transaction leaves the workspace to that query, and goes on in a fork of it (workspace.go).
+// query may still read, the transaction leaves the workspace to that query, and goes on in a fork of it (fork.go).
 //
 // # The life of a transaction
 //
