@@ -20,8 +20,8 @@ type View struct {
 }
 
 // New lays a workspace over a newer snapshot in which the tables of a query have the same definitions.
-// changed are the tables of the query that the transaction has
-// changed, and its local ones, which the snapshot lacks. Later changes do not show in the view, if they are made in another workspace.
+// changed are those of them that the transaction has changed, and its local ones, which the snapshot lacks.
+// Later changes do not show in the view, if they are made in another workspace.
 func New(w *sqlfsm.Workspace, changes *Changes, newer *sqlfsm.Reader, changed []*catalog.Relation) View {
 	v := View{Workspace: w, Newer: newer, tables: map[uint32]*table{}, trees: map[string]*table{}}
 	for _, r := range changed {

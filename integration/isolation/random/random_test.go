@@ -52,7 +52,9 @@ func TestRandomSchedules(t *testing.T) {
 		waits := 0
 		var short, long []*player
 		var playing sync.WaitGroup
-		playing.Go(func() { t.Run("long", func(t *testing.T) { long = onCluster(t, th, generate, "READ COMMITTED", true) }) })
+		playing.Go(func() {
+			t.Run("long", func(t *testing.T) { long = onCluster(t, th, generate, "READ COMMITTED", true) })
+		})
 		t.Run("short", func(t *testing.T) { short = onCluster(t, th, generate, "READ COMMITTED", false) })
 		if playing.Wait(); len(short) != len(long) {
 			t.Fatal("not all schedules were played")
