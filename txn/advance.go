@@ -39,10 +39,15 @@ func (t *Transaction) advanceAmid(ctx context.Context) error {
 
 // importAgain comes before a savepoint. ROLLBACK TO also undoes imports, so a loop that fails in each round would import more rows each time.
 func (t *Transaction) importAgain(ctx context.Context) error {
-	if !t.mayImport() || t.space.Index >= t.space.reached || !t.isLong() {
+	if !t.mayImport() || t.space.Index >= t.space.reached || !t.isLong() || t.amidRow() {
 		return nil
 	}
 	return t.advanceAmid(ctx)
+}
+
+// amidRow tells whether a query or a write has called the function that runs. That statement may not expect another state.
+func (t *Transaction) amidRow() bool {
+	return len(t.unwritten) > 0 || t.space.stepped() || slices.ContainsFunc(t.left, (*space).stepped)
 }
 
 // mayImport tells whether the transaction is of a kind that can import rows at all.
