@@ -23,7 +23,7 @@ var sampleChanges = []struct {
 		"INSERT INTO t16384 AS changed(rid, c1, c2, c4, xmin) VALUES (?1, ?2, ?3, ?4, ?5)",
 	},
 	{
-		RowChange{Relation: 16384, Action: Update, Old: []string{"c1", "c2", "c3"}, New: []string{"c3"}},
+		RowChange{Relation: 16384, Action: Update, ForUpdate: true, Old: []string{"c1", "c2", "c3"}, New: []string{"c3"}},
 		"UPDATE t16384 AS changed SET c3 = ?3 WHERE rowid = ?1 AND row_hash(c1, c2, c3) = ?2",
 	},
 	{
@@ -84,7 +84,7 @@ func TestWideRowChanges(t *testing.T) {
 
 func TestDamagedRowChanges(t *testing.T) {
 	for name, encoded := range map[string][]byte{
-		"action": {1, 3, 0, 0, 0, 0}, "hash": {1, 0, 2, 0, 0, 0}, "flags": {1, 0, 0, 4, 0, 0}, "truncated": {1, 0, 0, 0, 0},
+		"action": {1, 3, 0, 0, 0, 0}, "hash": {1, 0, 2, 0, 0, 0}, "flags": {1, 0, 0, 8, 0, 0}, "truncated": {1, 0, 0, 0, 0},
 		"empty run": {1, 0, 0, 0, 1, 1, 0, 0}, "long run": {1, 0, 0, 0, 1, 1, 2, 0}, "more": {1, 0, 0, 0, 0, 0, 0},
 		"too many columns": {1, 0, 0, 0, 0xff, 0xff, 0x7f, 1, 0xff, 0xff, 0x7f, 0},
 	} {
