@@ -247,3 +247,49 @@ func TestLargeBlocksAreNotReplayed(t *testing.T) {
 		sqltest.Expect(t, other, "SELECT sum(n) FROM item WHERE id > 0", fmt.Sprint(12*rounds))
 	}
 }
+
+// What others do to a table as a whole does not make a long block write its changes again, until the block needs that table.
+func TestLongBlocksPassOverOtherTables(t *testing.T) {
+	node := sqltest.Start(t, 1).Nodes[0]
+	block, other := node.Connect(), node.Connect()
+	must(t, other, `CREATE TYPE mood AS ENUM ('sad'); CREATE TABLE ballast (n int); CREATE TABLE item (id int PRIMARY KEY, m mood CHECK (m::text <> ''));
+		CREATE TABLE side (id int PRIMARY KEY, n int); CREATE TABLE late (id int REFERENCES side INITIALLY DEFERRED); CREATE SEQUENCE counter;
+		CREATE FUNCTION first_n() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT n FROM side WHERE id = 1); END'`)
+	round := 0
+	for _, others := range []string{
+		"UPDATE side SET n = @; INSERT INTO side VALUES (1000 + @)",
+		"TRUNCATE side, late; INSERT INTO side VALUES (1, @), (1000 + @, 0)",
+		"ALTER TABLE side ADD c@ int; UPDATE side SET n = @ WHERE id = 1; INSERT INTO side VALUES (1000 + @)",
+	} {
+		for _, then := range []string{
+			"SELECT n FROM side WHERE id = 1",
+			"SELECT first_n()",
+			"SELECT n FROM side WHERE id = 1 FOR UPDATE",
+			"UPDATE side SET n = n WHERE id = 1 RETURNING n",
+			"DELETE FROM side WHERE id < 2 RETURNING n",
+			"INSERT INTO side VALUES (1) ON CONFLICT (id) DO UPDATE SET n = side.n RETURNING n",
+			"SAVEPOINT s; UPDATE item SET m = m WHERE id = @; ROLLBACK TO s; UPDATE side SET n = n WHERE id = 1 RETURNING n",
+			"INSERT INTO late VALUES (1000 + @); SET CONSTRAINTS ALL IMMEDIATE; SELECT @",
+			"INSERT INTO made@ DEFAULT VALUES RETURNING n * @",
+			"INSERT INTO ballast SELECT @ FROM pg_class WHERE relname = 'made@' RETURNING n",
+			"INSERT INTO ballast SELECT last_value FROM counter RETURNING n",
+		} {
+			round++
+			numbered := strings.NewReplacer("@", fmt.Sprint(round)).Replace
+			must(t, other, "TRUNCATE side, late; INSERT INTO side SELECT generate_series(1, 300), 0")
+			must(t, block, "BEGIN; INSERT INTO ballast SELECT generate_series(1, 200)")
+			for _, sql := range []string{
+				others, "ANALYZE", "CREATE TABLE made@ (n serial); ALTER SEQUENCE counter RESTART @", "ALTER TYPE mood ADD VALUE 'm@'", "INSERT INTO item VALUES (@, 'm@')",
+			} {
+				must(t, other, numbered(sql))
+			}
+			before := node.Sessions.Traffic.Replayed.Load()
+			sqltest.Expect(t, block, numbered("UPDATE item SET m = m WHERE id = @ RETURNING m"), numbered("m@"))
+			if replayed := node.Sessions.Traffic.Replayed.Load() - before; replayed > 0 {
+				t.Errorf("after %s: %d changes were written again", others, replayed)
+			}
+			sqltest.Expect(t, block, numbered(then), fmt.Sprint(round))
+			must(t, block, "COMMIT")
+		}
+	}
+}

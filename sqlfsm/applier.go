@@ -158,8 +158,11 @@ func (a *applier) readSchema(follows bool) error {
 	a.capture.tables = nil
 	if follows {
 		a.store.recent.noteSchema(altered, max(a.applied.index, a.where.index))
+		a.executor.footprint.trace.addSchema(altered)
+	} else {
+		a.executor.footprint.trace.lost = true
 	}
-	a.executor.footprint.unlisted, a.executor.footprint.trace.incomplete = raftlog.AllTables, true
+	a.executor.footprint.unlisted = raftlog.AllTables
 	return a.store.config.LoadSchema(conn, a.writer.env, follows)
 }
 

@@ -38,6 +38,6 @@ func (w *Workspace) inherit(parent *Workspace) error {
 	if err := w.view.overlay.Inherit(parent.view.overlay); err != nil {
 		return err
 	}
-	x.lowest, w.Schema, w.worked = maps.Clone(parent.view.executor.lowest), parent.Schema, parent.worked
+	x.lowest, w.Schema, w.Lagging, w.worked = maps.Clone(parent.view.executor.lowest), parent.Schema, parent.Lagging, parent.worked
 	return nil
 }

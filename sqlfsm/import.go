@@ -13,6 +13,7 @@ import (
 //
 // Rebase drops what the transaction did, and all of that has to be done again on the newer state. Import goes the other way: the workspace
 // keeps the transaction's changes, and gets the rows that others have changed (trace.go). Both give the same rows.
+// A table whose changed rows are not listed stays as it is, and lags behind the rest of the workspace from then on.
 //
 // In a table that numbers its rows, others' new rows have the rowids that the workspace has given to the transaction's own. These own rows
 // then get higher numbers. They stay the last ones and keep their distances, which is all that their places depend on (PlaceOf).
@@ -20,14 +21,20 @@ import (
 // ErrNotImported is for rows that do not fit beside those of the transaction.
 var ErrNotImported = errors.New("the changes of others cannot be imported")
 
-// Import gives some rows the values that they have in a newer state, and the workspace that state's index. rows must have, in order,
-// all that differ between the two states and that the transaction has not changed itself. No query of the workspace may be open.
+// Import gives some rows the values that they have in a newer state, and the workspace that state's index. d must have
+// all that differs between the two states and that the transaction has not changed itself. No query of the workspace may be open.
 // After an error the workspace has some of the changes, and is good only for Rebase and Close.
-func (w *Workspace) Import(from *Reader, rows []RowID) error {
+func (w *Workspace) Import(from *Reader, d Delta) error {
 	defer func(worked int64) { w.worked = worked }(w.worked) // It is no work of the transaction's entry.
 	dangled := w.Conn.DeferredForeignKeys()
+	if w.Lagging = slices.Compact(slices.Sorted(slices.Values(slices.Concat(w.Lagging, d.Unlisted)))); dangled && len(w.Lagging) > 0 {
+		return ErrNotImported // Nobody would notice a row whose parent is missing only because its table lags.
+	}
 	var coming []RowID // These may take keys that other rows still have.
-	for _, row := range rows {
+	for _, row := range d.Rows {
+		if w.Lagging.has(row.Relation) {
+			continue
+		}
 		comes, err := w.importRow(from, row)
 		if err != nil {
 			return err

@@ -21,12 +21,14 @@ func (m *machine) importAll(w *Workspace) error {
 		m.t.Fatal(err)
 	}
 	defer newest.Release()
-	rows, known := m.ChangedRows(w.Index, math.MaxInt)
+	d, known := m.ChangedRows(w.Index, upTo(math.MaxInt))
 	if !known {
 		m.t.Fatalf("the changes after entry %d are not known", w.Index)
 	}
-	return w.Import(newest, rows)
+	return w.Import(newest, d)
 }
+
+func upTo(changes int) func(uint32) int { return func(uint32) int { return changes } }
 
 // rowsInOrder returns all rows of rowTables, without the numbers that the tables give them.
 func rowsInOrder(t *testing.T, conn *sqlite.Conn) (all []byte) {
@@ -116,26 +118,37 @@ func TestImportIsRefusedWhereAParentHasGone(t *testing.T) {
 	}
 }
 
-// A node knows the changed rows only back to the last entry that has changed anything else.
-func TestChangedRowsEndAtOtherChanges(t *testing.T) {
+// A change whose rows are not listed hides only the rows of its own table.
+func TestChangedRowsNameUnlistedTables(t *testing.T) {
 	m := newMachine(t)
-	m.script("CREATE TABLE t1(c1 INTEGER PRIMARY KEY)", "CREATE TABLE pg_other(a)")
+	m.script("CREATE TABLE t1(c1 INTEGER PRIMARY KEY)", "CREATE TABLE t2(c1 INTEGER PRIMARY KEY)", "CREATE TABLE pg_other(a)")
 	write := func(sql string, verb int) *raftlog.Entry {
 		return &raftlog.Entry{Operations: []raftlog.Operation{{Kind: raftlog.OpExec, SQL: sql, Verb: verb}}}
 	}
-	many := fmt.Sprintf("INSERT INTO t1 WITH n(i) AS (SELECT 10 UNION ALL SELECT i + 1 FROM n LIMIT %d) SELECT i FROM n", traceMax+1)
-	for _, e := range []*raftlog.Entry{
-		write("DELETE FROM t1", 0), write("INSERT INTO pg_other VALUES (1)", raftlog.VerbFirst), write(many, raftlog.VerbFirst),
-		{ChangesSchema: true, Operations: entry("CREATE TABLE t2(c1)").Operations},
+	insert := func(rows int) *raftlog.Entry {
+		return write(fmt.Sprintf("INSERT INTO t2 WITH n(i) AS (SELECT 1 UNION ALL SELECT 1 FROM n LIMIT %d) SELECT NULL FROM n", rows), raftlog.VerbFirst)
+	}
+	for name, k := range map[string]struct {
+		entries  []*raftlog.Entry
+		unlisted uint32
+	}{
+		"an emptied table": {[]*raftlog.Entry{write("DELETE FROM t2", 0)}, 2},
+		"a system table":   {[]*raftlog.Entry{write("INSERT INTO pg_other VALUES (1)", raftlog.VerbFirst)}, systemTables},
+		"DDL":              {[]*raftlog.Entry{{ChangesSchema: true, Operations: entry("CREATE TABLE t3(c1)").Operations}}, systemTables},
+		"too many rows":    {[]*raftlog.Entry{insert(traceMax + 1)}, 2},
+		"forgotten rows":   {[]*raftlog.Entry{insert(traceMax - 1), insert(traceMax - 1), insert(traceMax - 1)}, 2},
 	} {
 		before := m.AppliedIndex()
-		m.must(e)
+		for _, e := range k.entries {
+			m.must(e)
+		}
 		after := m.AppliedIndex()
 		m.must(write("INSERT OR REPLACE INTO t1 VALUES (2), (1)", raftlog.VerbFirst))
-		_, across := m.ChangedRows(before, math.MaxInt)
-		_, few := m.ChangedRows(after, 1)
-		if rows, known := m.ChangedRows(after, 4); across || few || !known || fmt.Sprint(rows) != "[{1 1} {1 2}]" {
-			t.Errorf("%.30s: known across it %v, beyond the limit %v, afterwards %v: %v", e.Operations[0].SQL, across, few, known, rows)
+		if got, want := fmt.Sprint(m.ChangedRows(before, upTo(math.MaxInt))), fmt.Sprintf("{[{1 1} {1 2}] [%d]} true", k.unlisted); got != want {
+			t.Errorf("%s: got %.80s, want %s", name, got, want)
+		}
+		if got := fmt.Sprint(m.ChangedRows(after, upTo(1))); got != "{[] [1]} true" {
+			t.Errorf("%s: beyond the limit got %s", name, got)
 		}
 	}
 }

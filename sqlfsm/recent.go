@@ -23,7 +23,7 @@ type recentChanges struct {
 	moves      []move // all after movesSince, in their order
 	movesSince raftlog.Index
 
-	traced      []tracedRow // all after tracedSince, in the order of their groups
+	traced      []tracedChange // all after tracedSince, in the order of their groups
 	tracedSince raftlog.Index
 }
 

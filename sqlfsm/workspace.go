@@ -36,6 +36,8 @@ type Workspace struct {
 	Env    *builtin.Env
 	Index  raftlog.Index         // the last entry in the state
 	Schema raftlog.SchemaVersion // the schema's version in it
+	// Lagging are the relations that are older than Index, because Import has passed over them.
+	Lagging Relations
 	// Deferred tells whether a foreign key waits for the end of the transaction. It is nil while each does as it is
 	// declared. Operations that are recorded fail for the others, and their changes stay until they are rolled back.
 	Deferred func(constraint uint32) bool
@@ -54,8 +56,9 @@ type Workspace struct {
 
 // saved is what a rollback to a savepoint restores besides the rows.
 type saved struct {
-	lowest map[string]int64 // of rowWatch
-	index  raftlog.Index    // which Import moves
+	lowest  map[string]int64 // of rowWatch
+	index   raftlog.Index    // which Import moves
+	lagging Relations
 }
 
 // view is the connection of a workspace, used by one after the other.
@@ -181,7 +184,7 @@ func (w *Workspace) locate() (err error) {
 		return err
 	}
 	w.view.executor.begin(w.moment)
-	w.worked, w.saved, w.immediate.keys = 0, nil, nil
+	w.worked, w.saved, w.immediate.keys, w.Lagging = 0, nil, nil, nil
 	return nil
 }
 
@@ -350,7 +353,7 @@ func (w *Workspace) Lost() bool { return !w.Conn.InTransaction() }
 
 // Savepoint sets the savepoint with a number: they are counted from 0.
 func (w *Workspace) Savepoint(n int) error {
-	w.saved = append(w.saved[:n], saved{maps.Clone(w.view.executor.lowest), w.Index})
+	w.saved = append(w.saved[:n], saved{maps.Clone(w.view.executor.lowest), w.Index, w.Lagging})
 	return errors.Join(w.view.sequences.flush(), w.Conn.Savepoint(savepointName(n)))
 }
 
@@ -359,7 +362,7 @@ func (w *Workspace) RollbackTo(n int) error {
 	w.view.sequences.forget()
 	w.view.executor.restart()
 	w.immediate.keys = nil
-	w.view.executor.lowest, w.Index = maps.Clone(w.saved[n].lowest), w.saved[n].index
+	w.view.executor.lowest, w.Index, w.Lagging = maps.Clone(w.saved[n].lowest), w.saved[n].index, w.saved[n].lagging
 	return errors.Join(w.view.executor.enforce(), w.Conn.RollbackTo(savepointName(n)))
 }
 

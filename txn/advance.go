@@ -5,7 +5,9 @@ import (
 	"errors"
 	"slices"
 
+	"polyreme/pgsql/effect"
 	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
 
@@ -15,26 +17,29 @@ import (
 // and those for which it is not enough to read their rows anew (renew.go). The workspace then imports the rows that others have changed
 // (sqlfsm/import.go). That costs the same however much the transaction has done, and each row is imported once.
 //
-// The transaction is rebased instead (replay.go) where that is cheaper, or where others have changed more than rows. Either way, open queries keep
-// the workspace as it was.
+// A long transaction passes over the tables that the statement does not need, if others have changed much of them, or their definitions. These
+// tables lag (sqlfsm.Workspace.Lagging). The transaction is rebased (replay.go) when a statement needs such a table in the workspace, or
+// where that is cheaper than an import. Either way, open queries keep the workspace as it was.
 
 // importsPerRebase bounds what a workspace imports in all, in times the cost of a rebase. Until it is rebased, it keeps an old state of the file alive.
 const importsPerRebase = 4
 
-// advance gives the workspace the newest state. It must have nothing but what the script has.
-func (t *Transaction) advance(ctx context.Context) error {
-	if imported, err := t.importChanges(ctx); imported || err != nil {
-		return err
+// advance gives the workspace the newest state, at least of some tables. The workspace must have nothing but what the script has.
+func (t *Transaction) advance(ctx context.Context, needed []uint32) error {
+	if t.mayImport() {
+		if imported, err := t.importChanges(ctx, needed); imported || err != nil {
+			return err
+		}
 	}
 	return t.rebase(ctx)
 }
 
 // advanceAmid is advance for a statement that is under way.
-func (t *Transaction) advanceAmid(ctx context.Context) error {
+func (t *Transaction) advanceAmid(ctx context.Context, needed []uint32) error {
 	if err := t.keepSequences(); err != nil {
 		return err
 	}
-	return t.advance(ctx)
+	return t.advance(ctx, needed)
 }
 
 // importAgain comes before a savepoint. ROLLBACK TO also undoes imports, so a loop that fails in each round would import more rows each time.
@@ -42,7 +47,7 @@ func (t *Transaction) importAgain(ctx context.Context) error {
 	if !t.mayImport() || t.space.Index >= t.space.reached || !t.isLong() || t.amidRow() {
 		return nil
 	}
-	return t.advanceAmid(ctx)
+	return t.advanceAmid(ctx, nil)
 }
 
 // amidRow tells whether a query or a write has called the function that runs. That statement may not expect another state.
@@ -59,33 +64,54 @@ func (t *Transaction) mayImport() bool {
 func (t *Transaction) isLong() bool { return t.costOfRebase() > 10*rebaseCost }
 
 // importChanges is advance without a rebase. Where it has not imported all, the transaction has to be rebased.
-func (t *Transaction) importChanges(ctx context.Context) (imported bool, err error) {
-	if !t.mayImport() {
-		return false, nil
-	}
-	s := t.space
+func (t *Transaction) importChanges(ctx context.Context, needed []uint32) (imported bool, err error) {
 	newest, err := t.node.Store.Reader(ctx)
 	if err != nil {
 		return false, err
 	}
 	defer newest.Release()
-	most := int(t.costOfRebase() / renewCostPerRow)
-	rows, known := t.node.Store.ChangedRows(s.Index, importsPerRebase*most)
-	rows = slices.DeleteFunc(rows, t.hasLastWord)
-	if !known || len(rows) > most || s.imported+len(rows) > importsPerRebase*most || newest.Schema != s.Schema || slices.ContainsFunc(rows, t.barsWriters) {
+	if newest.Schema != t.space.Schema && t.changesSchema() { // Its DDL has to be planned again.
 		return false, nil
 	}
-	if len(s.open) > 0 {
+	delta, pays := t.deltaFor(needed)
+	if !pays {
+		return false, nil
+	}
+	if len(t.space.open) > 0 {
 		if err := t.fork(ctx); err != nil || !t.hasWorkspace() {
 			return false, err
 		}
 	}
-	t.space.imported += max(len(rows), 1)
-	err = t.writeUnrecorded(ctx, func() error { return t.space.Import(newest, rows) })
+	t.space.imported += max(len(delta.Rows), 1)
+	err = t.importDelta(ctx, newest, delta)
 	if errors.Is(err, sqlfsm.ErrNotImported) || dependsOnData(err) && t.hasWorkspace() { // A rebase finds out what that means.
 		return false, nil
 	}
 	return err == nil, err
+}
+
+// deltaFor returns what the workspace has to import so that some tables are up to date. It tells whether that is possible, and cheaper than a rebase.
+func (t *Transaction) deltaFor(needed []uint32) (d sqlfsm.Delta, pays bool) {
+	s, long, most := t.space, t.isLong(), int(t.costOfRebase()/renewCostPerRow)
+	d, known := t.node.Store.ChangedRows(s.Index, func(relation uint32) int {
+		switch {
+		case slices.Contains(s.Lagging, relation):
+			return 0
+		case long && !slices.Contains(needed, relation):
+			return most / importsPerRebase
+		}
+		return most * importsPerRebase
+	})
+	if !known || s.Lagging.HasAny(needed) || d.Unlisted.HasAny(needed) || !long && len(d.Unlisted) > 0 {
+		return d, false
+	}
+	d.Rows = slices.DeleteFunc(d.Rows, t.hasLastWord)
+	return d, len(d.Rows) <= most && s.imported+len(d.Rows) <= importsPerRebase*most && !slices.ContainsFunc(d.Rows, t.barsWriters)
+}
+
+// lags tells whether a statement may read a table that the workspace has passed over.
+func (s *space) lags(p *plans.Plan) bool {
+	return s.Lagging.HasAny(p.Touches) || len(s.Lagging) > 0 && p.Effects.Has(effect.SequenceRows|effect.ReadsByCalls)
 }
 
 // hasLastWord tells whether the workspace has the newest version of a row, whatever others did to it before.
@@ -96,18 +122,18 @@ func (t *Transaction) hasLastWord(row sqlfsm.RowID) bool {
 // barsWriters tells whether the transaction has locked the table of a row against writers. It may have altered that table then.
 func (t *Transaction) barsWriters(row sqlfsm.RowID) bool { return t.locks.BarsWriters(row.Relation) }
 
-// writeUnrecorded runs f, which writes rows in the workspace that are no step of the script.
-func (t *Transaction) writeUnrecorded(ctx context.Context, f func() error) (err error) {
+// importDelta writes rows of a newer state in the workspace. They are no step of the script.
+func (t *Transaction) importDelta(ctx context.Context, from *sqlfsm.Reader, d sqlfsm.Delta) (err error) {
 	cat := t.script.Schema().Catalog
 	if !t.changesSchema() {
-		if cat, err = t.stateCatalog(); err != nil {
+		if cat, err = t.node.Catalogs.At(from.Conn, from.Schema); err != nil {
 			return err
 		}
 	}
 	t.equipLog(&script.Step{Catalog: cat, Settings: t.settings})
 	t.watcher.Begin(ctx, t.space.Conn)
 	defer t.watcher.End()
-	if err := f(); err != nil {
+	if err := t.space.Import(from, d); err != nil {
 		return t.workspaceFailed(ctx, err)
 	}
 	return nil

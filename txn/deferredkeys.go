@@ -53,6 +53,10 @@ func (t *Transaction) lockParents(ctx context.Context, constraint uint32, keys [
 		if k == nil { // the transaction has dropped it
 			return nil
 		}
+		var parents []uint32
+		for _, r := range cat.Family(cat.RelationByOID(k.RefRelation)) {
+			parents = append(parents, r.OID)
+		}
 		items, err := t.scope(nil).Parents(cat, k, keys)
 		if err != nil {
 			return t.workspaceFailed(ctx, err)
@@ -62,7 +66,7 @@ func (t *Transaction) lockParents(ctx context.Context, constraint uint32, keys [
 		if *locked += len(t.locks.Items()) - before; err != nil {
 			return err
 		}
-		stale, err := t.lacksChanges(ctx, cat, k)
+		stale, err := t.lacksChanges(ctx, parents)
 		switch {
 		case err != nil:
 			return err
@@ -73,23 +77,19 @@ func (t *Transaction) lockParents(ctx context.Context, constraint uint32, keys [
 		case !stale:
 			return nil
 		}
-		if err := t.advance(ctx); err != nil {
+		if err := t.advance(ctx, parents); err != nil {
 			return err
 		}
 	}
 }
 
-// lacksChanges tells whether the workspace lacks what the last holders of the transaction's locks did to the parent of a foreign key.
-func (t *Transaction) lacksChanges(ctx context.Context, cat *catalog.Catalog, k *catalog.Constraint) (bool, error) {
+// lacksChanges tells whether the workspace lacks what the last holders of the transaction's locks did to some tables.
+func (t *Transaction) lacksChanges(ctx context.Context, tables []uint32) (bool, error) {
 	if t.index <= t.space.Index {
-		return false, nil
-	}
-	var parents []uint32
-	for _, r := range cat.Family(cat.RelationByOID(k.RefRelation)) {
-		parents = append(parents, r.OID)
+		return t.space.Lagging.HasAny(tables), nil
 	}
 	err := t.reachIndex(ctx, t.index)
-	return err == nil && t.node.Store.Changed(parents, t.space.Index), err
+	return err == nil && (t.space.Lagging.HasAny(tables) || t.node.Store.Changed(tables, t.space.Index)), err
 }
 
 // checkDeferred checks the foreign keys that were left for the end. Others may have satisfied them since.

@@ -146,7 +146,7 @@ var ErrRedefined = errSchemaConflict()
 
 // advance gives the transaction a workspace with the newest state. The query keeps its own.
 func (k *locking) advance() error {
-	if err := k.tx.advanceAmid(k.ctx); err != nil {
+	if err := k.tx.advanceAmid(k.ctx, k.portal.Plan.Touches); err != nil {
 		return err
 	}
 	return k.checkTables()
@@ -212,6 +212,11 @@ func (k *locking) isNew(in overlay.View, row rowlocks.Row) bool {
 // follow finds the rows in the workspace that the transaction stands on, and gives up the locks of the places that they have left.
 func (k *locking) follow() error {
 	t := k.tx
+	if k.lags() {
+		if err := k.advance(); err != nil {
+			return err
+		}
+	}
 	if t.space == k.space && k.found.Newer == nil {
 		return nil
 	}
@@ -223,6 +228,9 @@ func (k *locking) follow() error {
 	k.chains.DropLeft(t.locks, k.before)
 	return nil
 }
+
+// lags tells whether the workspace has passed over a table of the query, as it may do for other statements while the query is open.
+func (k *locking) lags() bool { return k.tx.space.Lagging.HasAny(k.portal.Plan.Touches) }
 
 func (k *locking) beginChains() {
 	if k.chains == nil {
@@ -341,7 +349,7 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 		return false, err
 	}
 	k.outdated = g.Outcome == locks.Outdated
-	return k.outdated || t.space.Index < k.needed && t.node.Store.Changed(p.Touches, t.space.Index), nil
+	return k.outdated || k.lags() || t.space.Index < k.needed && t.node.Store.Changed(p.Touches, t.space.Index), nil
 }
 
 // revise has the query compute the pending candidates again whose rows are not as it has found them. It drops those that the

@@ -197,10 +197,13 @@ func (t *Transaction) writingPart(ctx context.Context, p *Portal) (*writing, err
 	if err := cmp.Or(t.makeRoom(), t.protectQueries(ctx, p.Plan), t.ensureWorkspace(ctx)); err != nil {
 		return nil, err
 	}
+	if err := t.keepSequences(); err != nil {
+		return nil, err
+	}
 	if err := t.freshPlan(ctx, p); err != nil {
 		return nil, err
 	}
-	return t.writing(p), t.keepSequences()
+	return t.writing(p), nil
 }
 
 func (t *Transaction) rowOperationsOf(w *writing, of *plan.RowChange, rows []plans.Row) []raftlog.Operation {

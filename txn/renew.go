@@ -39,7 +39,7 @@ func (k *locking) renewLocked(chosen []int) (sqlfsm.Renewal, error) {
 	for _, c := range chosen {
 		rows = append(rows, k.rowsOfOthers(k.spans[c][0], k.spans[c][1])...)
 	}
-	if k.outdated || !k.mayRenew(rows) {
+	if k.outdated || k.lags() || !k.mayRenew(rows) {
 		return sqlfsm.NotRenewable, nil
 	}
 	newest, err := k.tx.node.Store.Reader(k.ctx)

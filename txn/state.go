@@ -43,7 +43,7 @@ func (t *Transaction) staleFor(ctx context.Context, p *plans.Plan) (stale bool, 
 // takeState is stateFor once it is known whether the state of the workspace is too old.
 func (t *Transaction) takeState(ctx context.Context, p *Portal, stale bool) (err error) {
 	if stale {
-		err = t.advance(ctx)
+		err = t.advance(ctx, p.Plan.Touches)
 	} else {
 		err = t.ensureWorkspace(ctx)
 	}
@@ -101,7 +101,7 @@ func (t *Transaction) lastHeld(g locks.Grant) raftlog.Index {
 // lacks tells whether a statement might see something else in the state at an index, which this node has,
 // than in that of the workspace.
 func (t *Transaction) lacks(index raftlog.Index, p *plans.Plan) bool {
-	return t.space.Index < index && (p.Effects.Has(effect.SequenceRows|effect.ReadsByCalls) || t.node.Store.Changed(p.Touches, t.space.Index))
+	return t.space.lags(p) || t.space.Index < index && (p.Effects.Has(effect.SequenceRows|effect.ReadsByCalls) || t.node.Store.Changed(p.Touches, t.space.Index))
 }
 
 // ensureWorkspace gives the transaction a workspace with all its changes, unless it has one.

@@ -298,7 +298,7 @@ func (w *writing) advance(ctx context.Context, a attempt, keeps bool) (done bool
 	if t.hasRetried = true; !a.hasSavepoint() {
 		err = t.rebase(ctx)
 	} else if err = a.rollBack(); err == nil {
-		err = t.advance(ctx)
+		err = t.advance(ctx, w.portal.Plan.Touches)
 	}
 	if err != nil {
 		return false, err
