@@ -293,3 +293,43 @@ func TestLongBlocksPassOverOtherTables(t *testing.T) {
 		}
 	}
 }
+
+// A long block that keeps one snapshot compares only its new changes with what others have committed, and still finds each conflict at its statement.
+func TestLongBlocksValidateOnlyNewChanges(t *testing.T) {
+	const ballast, rounds = 2000, 120
+	for level, each := range map[string]string{"REPEATABLE READ": "INSERT INTO child VALUES (@, @, @);", "SERIALIZABLE": ""} {
+		node := sqltest.Start(t, 1).Nodes[0]
+		block, other := node.Connect(), node.Connect()
+		must(t, other, `CREATE TABLE ballast (n int); CREATE TABLE parent (id int PRIMARY KEY, n int); INSERT INTO parent SELECT generate_series(1, 300), 0;
+			CREATE TABLE child (id int PRIMARY KEY, parent int REFERENCES parent, code text UNIQUE); INSERT INTO child SELECT id, 1, id FROM parent;
+			CREATE TABLE heap (parent int REFERENCES parent, code text UNIQUE)`)
+		must(t, block, fmt.Sprintf("BEGIN ISOLATION LEVEL %s; INSERT INTO ballast SELECT generate_series(1, %d)", level, ballast))
+		round := func(i int) {
+			numbered := strings.NewReplacer("@", fmt.Sprint(i)).Replace
+			must(t, other, numbered("BEGIN; UPDATE parent SET n = 1 WHERE id = @; DELETE FROM child WHERE id = @; INSERT INTO heap VALUES (1, 'other@'); COMMIT"))
+			must(t, block, numbered(each+`SAVEPOINT s; INSERT INTO heap VALUES (@, 'own@'); ROLLBACK TO s; INSERT INTO heap VALUES (@, 'own@'); RELEASE s;
+				UPDATE heap SET code = 'mine@' WHERE code = 'own@'`))
+		}
+		for i := 1; i <= rounds; i++ {
+			round(i)
+		}
+		if replayed := node.Sessions.Traffic.Replayed.Load(); replayed > 3*ballast {
+			t.Errorf("%s: %d changes were written again in %d rounds", level, replayed, rounds)
+		}
+		for i, k := range []struct{ others, own, want string }{
+			{"INSERT INTO child VALUES (-1, 1)", "INSERT INTO child VALUES (-1, 1)", "23505"},
+			{"INSERT INTO heap VALUES (1, 'taken')", "UPDATE heap SET code = 'taken' WHERE code = 'mine1'", "23505"},
+			{"DELETE FROM parent WHERE id = 300", "INSERT INTO heap VALUES (300)", "40001"},
+			{"UPDATE child SET code = NULL WHERE id = 300", "DELETE FROM child WHERE id = 300", "40001"},
+			{"INSERT INTO heap VALUES (299)", "DELETE FROM parent WHERE id = 299", "23503"},
+		} {
+			round(rounds + 1 + i)
+			must(t, other, k.others)
+			sqltest.Expect(t, block, "SAVEPOINT s; "+k.own, "ERROR "+k.want)
+			must(t, block, "ROLLBACK TO s")
+		}
+		if each != "" { // At SERIALIZABLE it has read the rows that others have changed.
+			sqltest.Expect(t, block, "COMMIT; SELECT count(*) FROM heap WHERE code LIKE 'mine%'", fmt.Sprint(rounds+5))
+		}
+	}
+}

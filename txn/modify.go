@@ -40,12 +40,19 @@ func (t *Transaction) runModify(ctx context.Context, p *Portal) (result raftlog.
 // checkNewestKeys ends a write that has taken rows out of its snapshot, because others have changed them. In the newest state they may still
 // refer to a key that it has taken away.
 func (t *Transaction) checkNewestKeys(ctx context.Context, p *Portal) error {
-	if !p.Plan.Effects.Has(effect.Deletes|effect.Updates) || t.script.Removals() > validatedRemovalsMax {
+	if !p.Plan.Effects.Has(effect.Deletes | effect.Updates) {
 		return nil
 	}
 	waits := func(oid uint32) bool {
 		_, k := p.Plan.Catalog.ConstraintByOID(oid)
 		return k == nil || t.Deferred(k)
+	}
+	if t.shadowConfirms(ctx, p.Plan.Touches) {
+		if t.validation.shadow.space.CheckConstraints(waits) == nil {
+			return nil
+		}
+	} else if t.script.Removals() > validatedRemovalsMax {
+		return nil
 	}
 	return t.onNewestState(ctx, 0, func() error {
 		if err := t.space.CheckConstraints(waits); err != nil {

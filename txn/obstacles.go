@@ -179,7 +179,9 @@ func (t *Transaction) remove(ctx context.Context, p *plans.Plan, rows []locks.It
 		st.Removes = script.InOrder(rows)
 		st.OnSnapshot = rowlocks.Removal(st.Removes)
 		t.script.Push(st)
-		t.validation.due, t.validation.spent = true, 0
+		if t.validation.due = true; t.script.Removals() <= validatedRemovalsMax {
+			t.validation.spent = 0
+		}
 		// A statement may come here for each row, and must not replay all that it has done each time.
 		if t.hasWorkspace() && t.onSnapshot() && len(t.space.open) == 0 {
 			err := (&replayer{tx: t}).run(ctx, st)

@@ -29,9 +29,10 @@ type replayer struct {
 	tx *Transaction
 	// since is the state that what was read is known to be right for. It is compared where a table has
 	// changed since then; with 0 nothing is.
-	since   raftlog.Index
-	schema  *catalog.Catalog // as the steps so far have left it
-	replans bool             // the transaction's DDL was planned for another one
+	since      raftlog.Index
+	schema     *catalog.Catalog // as the steps so far have left it
+	replans    bool             // the transaction's DDL was planned for another one
+	savepoints int              // how many of the transaction's it has set
 }
 
 // replayOrLose runs the script in a workspace that has none of it yet. If that fails, the transaction has no workspace afterwards.
@@ -71,12 +72,9 @@ func (t *Transaction) replay(ctx context.Context, since raftlog.Index) (err erro
 			return err
 		}
 	}
-	set := 0 // savepoints
 	for i := 0; ; i++ {
-		for ; set < len(t.savepoints) && t.savepoints[set].mark.steps <= i; set++ {
-			if err := t.space.Savepoint(set); err != nil {
-				return err
-			}
+		if err := r.setSavepoints(i); err != nil {
+			return err
 		}
 		if i == len(steps) && replaced != nil {
 			return r.operations(ctx, t.script.Steps[i-1], allOf(replaced.Closing))
@@ -95,6 +93,16 @@ func (t *Transaction) replay(ctx context.Context, since raftlog.Index) (err erro
 			r.schema = st.Schema.Catalog
 		}
 	}
+}
+
+// setSavepoints sets those that come before the step with a number.
+func (r *replayer) setSavepoints(step int) error {
+	for t := r.tx; r.savepoints < len(t.savepoints) && t.savepoints[r.savepoints].mark.steps <= step; r.savepoints++ {
+		if err := t.space.Savepoint(r.savepoints); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // fit returns the step for the schema that there is now.

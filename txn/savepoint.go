@@ -106,6 +106,7 @@ func (t *Transaction) Release(ctx context.Context, name string) error {
 		}
 		t.space.ownSavepoints(at)
 	}
+	t.validation.shadow.release(at)
 	t.ReadOnly = t.savepoints[at].mark.readOnly
 	t.savepoints = t.savepoints[:at]
 	return nil
@@ -126,6 +127,7 @@ func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 	to := t.savepoints[at].mark
 	undone := t.script.Cut(to.steps)
 	t.changed.Cut(to.changed)
+	t.validation.shadow.rollBackTo(at, to.steps, undone)
 	var reached raftlog.Index
 	if t.hasWorkspace() {
 		reached = t.space.Index

@@ -99,7 +99,7 @@ func (t *Transaction) spillsAtOnce(changes sqlfsm.Changes) bool {
 // makeRoom comes before a step. It refuses that where what cannot go to a file has all the memory that it may.
 func (t *Transaction) makeRoom() error {
 	if t.script.Grown() > t.stepsBytes() {
-		var marks []*int
+		marks := []*int{&t.validation.shadow.steps}
 		for i := range t.savepoints {
 			marks = append(marks, &t.savepoints[i].mark.steps)
 		}

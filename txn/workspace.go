@@ -104,6 +104,7 @@ func (t *Transaction) closeSpace() {
 // closeAll ends all workspaces of the transaction, and their queries.
 func (t *Transaction) closeAll() {
 	t.closeSpace()
+	t.validation.shadow.drop()
 	for _, s := range t.left {
 		s.close()
 	}

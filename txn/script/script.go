@@ -229,6 +229,12 @@ func (t *Script) gather(of func(*Step) []uint32) (tables []uint32) {
 	return tables
 }
 
+// Touched returns the tables whose content decides about some steps, sorted.
+func Touched(steps []*Step) []uint32 {
+	some := Script{Steps: steps}
+	return some.gather(func(st *Step) []uint32 { return slices.Concat(st.Plan.Touches, st.Tables) })
+}
+
 // Deferred tells whether some steps have SET CONSTRAINTS DEFERRED.
 func Deferred(steps []*Step) bool {
 	return slices.ContainsFunc(steps, func(st *Step) bool {

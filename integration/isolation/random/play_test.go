@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -19,7 +20,7 @@ type player struct {
 	watcher *pgconn.PgConn
 	// settle returns when each statement that is under way has its answer, or waits for a lock.
 	settle func(p *player)
-	// long has each block at the default level begin with lengthen.
+	// long has each block run lengthen: at its beginning, or at REPEATABLE READ once it has taken its snapshot.
 	long bool
 
 	pending   []chan string // of each session; nil where no answer is due
@@ -30,7 +31,8 @@ type player struct {
 
 // A short block is mostly rebased. After lengthen it reads views, renews rows and imports them, which must give the same answers.
 const (
-	ballast  = "CREATE TABLE public.ballast (n int)"
+	ballast = `CREATE TABLE public.ballast (n int); CREATE TABLE public.parent (id int PRIMARY KEY, n int); INSERT INTO public.parent VALUES (1, 0);
+		CREATE TABLE public.child (id int REFERENCES public.parent)`
 	lengthen = "INSERT INTO public.ballast SELECT generate_series(1, 200)"
 )
 
@@ -74,7 +76,23 @@ func (p *player) play(s *schedule) string {
 	return p.out.String()
 }
 
+var takesSnapshot = regexp.MustCompile(`^(SELECT|INSERT|UPDATE|DELETE|MERGE|WITH) `)
+
+// giveShadow lengthens a block at REPEATABLE READ whose first statement has just taken its snapshot. The block then refers to a row that
+// another has updated, so that it is validated and keeps a shadow.
+func (p *player) giveShadow(who int) {
+	sent, conn := p.exchanges[who], p.conns[who]
+	if n := len(sent); n < 2 || !strings.HasSuffix(sent[n-2].sql, "REPEATABLE READ") || !takesSnapshot.MatchString(sent[n-1].sql) || conn.TxStatus() != 'T' {
+		return
+	}
+	must(p.t, p.watcher, "BEGIN; UPDATE public.parent SET n = n + 1; COMMIT")
+	must(p.t, conn, lengthen+"; INSERT INTO public.child VALUES (1)")
+}
+
 func (p *player) send(who int, sql string) {
+	if p.long {
+		p.giveShadow(who)
+	}
 	fmt.Fprintf(&p.out, "%c: %s\n", 'a'+who, sql)
 	answer := make(chan string, 1)
 	p.pending[who], p.exchanges[who] = answer, append(p.exchanges[who], exchange{sql: sql})
