@@ -435,6 +435,7 @@ func (h *functionHost) Within(ctx context.Context, f func() error) (err error) {
 		return err
 	}
 	if context.Cause(ctx) != nil { // the whole statement ends
+		tx.Abandon(name)
 		return err
 	}
 	if pgerr.Code(err) == pgerr.InternalError { // a handler may keep it from the client, and so from the log

@@ -112,6 +112,13 @@ func (t *Transaction) Release(ctx context.Context, name string) error {
 	return nil
 }
 
+// Abandon forgets a savepoint of a statement that has failed as a whole, so that the failure reaches back to the savepoint before.
+func (t *Transaction) Abandon(name string) {
+	if at, err := t.find(name); err == nil {
+		t.savepoints = t.savepoints[:at]
+	}
+}
+
 // RollbackTo is ROLLBACK TO SAVEPOINT.
 func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 	at, err := t.find(name)
