@@ -132,6 +132,17 @@ func (l *lockList) ofViewQuery(st *plan.Statement, s *ast.ViewStmt) {
 	}
 }
 
+// ofLikes adds the locks of the relations whose definitions a new table copies. It may need stronger locks of the same ones.
+func (l *lockList) ofLikes(st *plan.Statement, s *ast.CreateStmt) {
+	for _, like := range s.Likes {
+		for _, d := range st.Depends {
+			if r := l.find(like.Rel, []uint32{d.Relation}); Lockable(r) {
+				l.items = append(l.items, locks.OnTable(r.OID, locks.AccessShare))
+			}
+		}
+	}
+}
+
 // ofClusterIndex adds the lock of the index that CLUSTER ON names.
 func (l *lockList) ofClusterIndex(s *ast.AlterTableStmt, among []uint32) {
 	for _, c := range s.Cmds {

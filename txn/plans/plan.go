@@ -168,6 +168,9 @@ func (p *Plan) OfCall(i int) *Plan {
 	next := *p
 	next.Statement, next.Result, next.ForCall, next.sees = p.Calls[i].Query, nil, i+1, 0
 	next.Simple, next.variants = false, &variants{}
+	if p.Kind == plan.Schema { // The query runs before the change, and sees nothing that this makes.
+		next.Touches = slices.DeleteFunc(slices.Clone(p.Touches), func(oid uint32) bool { return p.Catalog.RelationByOID(oid) == nil })
+	}
 	return &next
 }
 

@@ -16,6 +16,9 @@ import (
 // temporary ones have none here.
 func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) (named []locks.Item, descendants map[uint32]descendantLocks) {
 	l, ddl := lockList{cat: cat}, st.Kind == plan.Schema || st.Clears
+	if s, ok := stmt.(*ast.CreateStmt); ok {
+		l.ofLikes(st, s)
+	}
 	if ddl && st.Placement != catalog.InSession {
 		l.ofSchemaChange(st, stmt)
 	}
