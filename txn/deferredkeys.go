@@ -10,7 +10,6 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/txn/plans"
-	"polyreme/txn/rowlocks"
 )
 
 // Deferred foreign keys
@@ -37,59 +36,6 @@ func (t *Transaction) deferParent(k *catalog.Constraint, key []types.Value) erro
 		}
 		return t.lockParents(ctx, k.OID, keys, &locked)
 	}, event)
-}
-
-// lockParents locks the rows with some keys of a foreign key, and counts them. It fails if others have taken one of the keys away.
-func (t *Transaction) lockParents(ctx context.Context, constraint uint32, keys [][]types.Value, locked *int) error {
-	for advanced := false; ; advanced = true {
-		if err := t.ensureWorkspace(ctx); err != nil {
-			return err
-		}
-		cat, err := t.Catalog(ctx)
-		if err != nil {
-			return err
-		}
-		_, k := cat.ConstraintByOID(constraint)
-		if k == nil { // the transaction has dropped it
-			return nil
-		}
-		var parents []uint32
-		for _, r := range cat.Family(cat.RelationByOID(k.RefRelation)) {
-			parents = append(parents, r.OID)
-		}
-		items, err := t.scope(nil).Parents(cat, k, keys)
-		if err != nil {
-			return t.workspaceFailed(ctx, err)
-		}
-		before := len(t.locks.Items())
-		_, err = t.lockRows(ctx, locks.Request{Items: rowlocks.Condensed(t.locks, *locked, items, t.locksRanges())})
-		if *locked += len(t.locks.Items()) - before; err != nil {
-			return err
-		}
-		stale, err := t.lacksChanges(ctx, parents)
-		switch {
-		case err != nil:
-			return err
-		case stale && t.oneSnapshot():
-			return t.validateEarly(ctx)
-		case !stale && advanced:
-			return t.checkForeignKeys(ctx, func(other uint32) bool { return other != constraint })
-		case !stale:
-			return nil
-		}
-		if err := t.advance(ctx, parents); err != nil {
-			return err
-		}
-	}
-}
-
-// lacksChanges tells whether the workspace lacks what the last holders of the transaction's locks did to some tables.
-func (t *Transaction) lacksChanges(ctx context.Context, tables []uint32) (bool, error) {
-	if t.index <= t.space.Index {
-		return t.space.Lagging.HasAny(tables), nil
-	}
-	err := t.reachIndex(ctx, t.index)
-	return err == nil && (t.space.Lagging.HasAny(tables) || t.node.Store.Changed(tables, t.space.Index)), err
 }
 
 // checkDeferred checks the foreign keys that were left for the end. Others may have satisfied them since.

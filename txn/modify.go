@@ -26,11 +26,15 @@ import (
 func (t *Transaction) runModify(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
 	p.head.Drop()
 	t.script.MayWrite(p.Plan.MayWrite) // the queries of its functions read the workspace
-	removals := t.script.Removals()
+	removals, outer := t.script.Removals(), len(t.missed)
 	err = t.asStep(p, func() (err error) {
 		result, err = t.host.Modify(ctx, p)
 		return err
 	})
+	if err == nil && len(t.missed) > outer {
+		err = t.lockMissed(ctx, t.missed[outer:])
+	}
+	t.missed = t.missed[:outer]
 	if err == nil && t.script.Removals() > removals && len(t.unwritten) == 0 {
 		err = t.checkNewestKeys(ctx, p)
 	}

@@ -282,6 +282,9 @@ func (w *writing) done(ctx context.Context) error {
 	} else if w.tx.changed.Note(w.last.changes); w.last.parts != nil {
 		w.tx.changed.Join(w.last.parts)
 	}
+	if w.portal.Plan.ForPart > 0 { // A simple COPY fails for such a key.
+		w.tx.noteMissed(w.last.finder.Missed)
+	}
 	_, err := w.tx.lockRows(ctx, locks.Request{Items: w.last.finder.Changed})
 	return err
 }
@@ -313,7 +316,8 @@ func (w *writing) advance(ctx context.Context, a attempt, keeps bool) (done bool
 	if p.Modify != nil {
 		return false, errModify
 	}
-	if st := made.Carried(p.Catalog); keeps && st != nil {
+	lostParent := func(it locks.Item) bool { return it.Mode == locks.ForKeyShare && !t.locks.Covers(it) } // Another row may have its key now.
+	if st := made.Carried(p.Catalog); keeps && st != nil && !slices.ContainsFunc(w.last.finder.Items, lostParent) {
 		inserts := !p.Effects.Has(effect.Updates|effect.Deletes) && !p.Upserts()
 		switch err := t.tryStep(ctx, st); {
 		case err == nil:

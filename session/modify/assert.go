@@ -243,9 +243,10 @@ func (r *run) assertOf(ctx context.Context, a *assertion, events []event) error 
 	for _, e := range events {
 		p.Params = append(p.Params, r.arguments(a.query, e.frame)...)
 	}
-	first, violation, refers := events[0], a.violation, a.key != nil && !a.key.Referenced // the transaction keeps these, and not all events
+	first, violation, key := events[0], a.violation, a.key // the transaction keeps these, and not all events
 	found, err := r.tx.Assert(ctx, p, len(events), func(found []types.Value) error {
-		if refers && r.tx.Isolation >= ast.RepeatableRead { // the snapshot has the row, and others have taken it away
+		// Since the snapshot, others have taken the parent away, or have added a child that the action would have reached.
+		if key != nil && (!key.Referenced || acts(*key)) && r.tx.Isolation >= ast.RepeatableRead {
 			return script.Conflict(nil)
 		}
 		return violation(first, found)

@@ -27,8 +27,14 @@ type key struct {
 	fresh  bool              // a new row has drawn it
 	parent *catalog.Relation // of a foreign key
 	match  catalog.KeyMatch  // how that is compared
-	// deferred, if not nil, is the foreign key, whose parent is locked only when it is checked.
-	deferred *catalog.Constraint
+}
+
+// foreignKey is one of a table whose rows change.
+type foreignKey struct {
+	key
+	constraint *catalog.Constraint
+	parents    []key // Scope.parentsOf
+	deferred   bool  // its parent is locked only when it is checked
 }
 
 // isRowID tells whether an index stands for the rowid of its table.
@@ -120,12 +126,8 @@ func (f *Finder) describeForeignKeys(c *changing) {
 		for _, k := range parents {
 			f.lockTable(k.parent, locks.RowShare)
 		}
-		if len(parents) > 0 && f.Defers(con) {
-			parents = []key{{deferred: con}}
-		}
-		for _, k := range parents {
-			k.columns, k.places = own.columns, own.places
-			c.foreign = append(c.foreign, k)
+		if len(parents) > 0 {
+			c.foreign = append(c.foreign, foreignKey{own, con, parents, f.Defers(con)})
 		}
 	}
 }
@@ -239,37 +241,58 @@ func equalKey(oid types.OID, v types.Value) types.Value {
 }
 
 // parent adds the lock of the row that a foreign key refers to.
-func (f *Finder) parent(k *key, row []types.Value) (err error) {
-	switch values := k.values(row); {
-	case values == nil:
-	case k.deferred != nil:
-		err = f.Later(k.deferred, values)
-	default:
-		f.parents, err = f.appendParent(f.parents, k, values)
+func (f *Finder) parent(k *foreignKey, row []types.Value) (err error) {
+	values := k.values(row)
+	if values == nil {
+		return nil
+	} else if k.deferred {
+		return f.Later(k.constraint, values)
 	}
-	return err
+	missed := true
+	for i := range k.parents {
+		var found bool
+		if f.parents, found, err = f.appendParent(f.parents, &k.parents[i], values); err != nil {
+			return err
+		}
+		missed = missed && !found
+	}
+	if missed && len(f.Missed) < locks.RowsMax {
+		for i := range values {
+			values[i] = values[i].Clone()
+		}
+		f.Missed = append(f.Missed, Reference{k.constraint.OID, values})
+	}
+	return nil
 }
 
-// appendParent appends the lock of the row that has some values of a foreign key.
-func (s Scope) appendParent(items []locks.Item, k *key, values []types.Value) (_ []locks.Item, err error) {
-	add := func(found []types.Value) {
-		if rowid := found[0].Int64(); s.sharesRow(k.parent, rowid) {
-			items = append(items, locks.OnRow(k.parent.OID, rowid, locks.ForKeyShare))
+// Reference is the value of a foreign key.
+type Reference struct {
+	Constraint uint32
+	Key        []types.Value
+}
+
+// appendParent appends the lock of the row that has some values of a foreign key, if that row needs one. found tells that its rowid is known.
+func (s Scope) appendParent(items []locks.Item, k *key, values []types.Value) (_ []locks.Item, found bool, err error) {
+	add := func(row []types.Value) {
+		if found = true; s.sharesRow(k.parent, row[0].Int64()) {
+			items = append(items, locks.OnRow(k.parent.OID, row[0].Int64(), locks.ForKeyShare))
 		}
 	}
-	if k.sql == "" {
+	switch {
+	case k.parent.Key != nil: // Its partitions have the rows.
+	case k.sql == "":
 		add(values)
-	} else {
+	default:
 		err = eachRow(s.Workspace.Conn, k.sql, k.match.Parameters(values), add)
 	}
-	return items, err
+	return items, found, err
 }
 
 // Parents returns the locks of the rows that have some values of a foreign key.
 func (s Scope) Parents(cat *catalog.Catalog, con *catalog.Constraint, keys [][]types.Value) (items []locks.Item, err error) {
 	for _, k := range s.parentsOf(cat, con) {
 		for i := 0; err == nil && i < len(keys); i++ {
-			items, err = s.appendParent(items, &k, keys[i])
+			items, _, err = s.appendParent(items, &k, keys[i])
 		}
 	}
 	return slices.Compact(items), s.Workspace.Err(err)

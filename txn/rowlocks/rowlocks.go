@@ -63,6 +63,8 @@ type Finder struct {
 	Unlisted []locks.Item
 	// Changed mark the rows with unique keys that it has updated or deleted. They are taken when it is done.
 	Changed []locks.Item
+	// Missed are the foreign keys whose parents have no lock, since the workspace lacks these rows. They are at most locks.RowsMax.
+	Missed []Reference
 
 	parents []locks.Item
 	rivals  []sqlfsm.Rival // that have no lock among the items yet
@@ -108,7 +110,7 @@ type changing struct {
 	*sqlfsm.TableChanges
 	relation *catalog.Relation
 	keys     []key
-	foreign  []key
+	foreign  []foreignKey
 	referred sqlfsm.ColumnSet // the columns that a foreign key could refer to
 	claims   bool             // it has keys that are claimed and not locked (Claimant)
 	takesKey bool             // some row has lost such a key
@@ -210,7 +212,7 @@ func (f *Finder) refused(row sqlfsm.RowID) {
 // stays adds the locks of the keys that a row has got, and of the rows that it has come to refer to.
 func (f *Finder) stays(c *changing, row *sqlfsm.ChangedRow) error {
 	gives := func(k key) bool { return row.Differs&k.columns != 0 }
-	if !slices.ContainsFunc(c.keys, gives) && !slices.ContainsFunc(c.foreign, gives) {
+	if !slices.ContainsFunc(c.keys, gives) && !slices.ContainsFunc(c.foreign, func(k foreignKey) bool { return gives(k.key) }) {
 		return nil
 	}
 	if err := c.Read(row, c.row); err != nil {
@@ -224,7 +226,7 @@ func (f *Finder) stays(c *changing, row *sqlfsm.ChangedRow) error {
 		}
 	}
 	for _, k := range c.foreign {
-		if gives(k) {
+		if gives(k.key) {
 			if err := f.parent(&k, c.row); err != nil {
 				return err
 			}
