@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/txn"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
 )
@@ -64,8 +65,12 @@ func (s *Session) trackable(p *plans.Plan) (tables tracked, names []string) {
 }
 
 // locate notes where a row that has just been read is, in a way that holds when the transaction moves.
-func (c *cursor) locate(row []types.Value) {
-	if q, runs := c.rest.(*resultset.Query); runs && !q.InWorkspace() { // it has no rows that the transaction has numbered
+func (c *cursor) locate(from txn.Rows, row []types.Value) {
+	q, runs := from.(*resultset.Query)
+	if runs && len(c.tables) > 0 && !c.plan.LocksRows() {
+		c.state = q.State()
+	}
+	if runs && !q.InWorkspace() { // it has no rows that the transaction has numbered
 		return
 	}
 	for pair := range slices.Chunk(row[len(c.plan.Result):], 2) {
@@ -105,7 +110,9 @@ func (f *functions) currentOf(args []types.Value) (none types.Value, err error) 
 		return none, err
 	}
 	if pair := row[len(c.plan.Result)+2*n:]; pair[0].Identical(args[2]) && !pair[1].IsNull() {
-		return types.IntValue(c.tx.RowAt(uint32(args[2].Int64()), pair[1].Int64())), nil
+		if rowid, there := c.tx.RowNow(uint32(args[2].Int64()), pair[1].Int64(), c.state); there {
+			return types.IntValue(rowid), nil
+		}
 	}
 	return none, nil
 }

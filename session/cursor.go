@@ -30,6 +30,7 @@ type cursor struct {
 	keep    int64     // how many bytes of these it keeps before the row that is wanted
 	at      int64     // 0 before the first row, the number of all plus 1 after the last
 	tables  tracked
+	state   raftlog.Index // in which it has found the rows of these without locking them, or 0
 	tx      *txn.Transaction
 	hold    bool
 	scroll  bool
@@ -406,7 +407,7 @@ func (c *cursor) compute(ctx context.Context, wanted int64, more func() bool) er
 		for i := range row {
 			row[i] = rest.Column(i)
 		}
-		if c.locate(row); c.rows.count < wanted && c.rows.spool.Size() > c.keep {
+		if c.locate(rest, row); c.rows.count < wanted && c.rows.spool.Size() > c.keep {
 			c.rows.forget()
 		}
 		err = c.rows.add(row)

@@ -181,6 +181,14 @@ func (t *Transaction) RowAt(table uint32, place int64) int64 {
 	return t.space.RowAt(catalog.TablePhysical(table), place)
 }
 
+// RowNow is RowAt for a place that a row had in an earlier state, unless that is 0. Others may have moved or deleted the row since.
+func (t *Transaction) RowNow(table uint32, place int64, state raftlog.Index) (rowid int64, there bool) {
+	if there = true; state != 0 && t.hasWorkspace() {
+		place, there = t.node.Store.Follow(table, []int64{place}, state, t.space.Index)[place]
+	}
+	return t.RowAt(table, place), there
+}
+
 // Change writes rows, by a part of the plan that is for that. A single one that is refused leaves
 // the transaction as it was. Among several new rows the error has the number of its own (pgerr.Error.Row), if it is of one.
 func (t *Transaction) Change(ctx context.Context, p *Portal, of *plan.RowChange, rows []plans.Row) error {

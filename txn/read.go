@@ -60,7 +60,7 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 		return c.tx.readValidated(ctx, p)
 	case way == readWorkspace:
 		return c.tx.readWorkspace(ctx, p)
-	case runsOnce(p.Plan):
+	case runsOnce(p.Plan), p.Cursor && p.Plan.NamesCtid && way == readNewest: // WHERE CURRENT OF has to know the state of such a cursor.
 		return c.readOnce(ctx, p, way)
 	}
 	if in := p.Plan.Interest(p.Params); way == readNewest && c.asked == askAlways && in.Tables != 0 {

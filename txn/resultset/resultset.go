@@ -100,6 +100,16 @@ func (q *Query) First() error {
 // InWorkspace tells whether it reads a workspace, and so would see what its transaction does meanwhile.
 func (q *Query) InWorkspace() bool { return q.Closed != nil || q.Borrowed }
 
+// State returns the last entry of the log that the query sees, or 0 if it reads a state that is not its own.
+func (q *Query) State() raftlog.Index {
+	if q.Reader != nil {
+		return q.Reader.Index
+	} else if e := q.Execution(); e != nil && e.View.Workspace != nil {
+		return e.View.Index()
+	}
+	return 0
+}
+
 // Worked is sqlite.Conn.Worked of its connection.
 func (q *Query) Worked() int64 { return q.conn.Worked() }
 
