@@ -2,6 +2,7 @@ package txn
 
 import (
 	"context"
+	"errors"
 
 	"polyreme/locks"
 	"polyreme/raftlog"
@@ -13,19 +14,41 @@ import (
 // Such a write does not ask the leader how new its state must be, since the grant of its row's lock tells that. It locks the row,
 // reads the row anew if others have changed it, and runs once. Only a write that finds no row has no grant to go by. That write asks,
 // and looks again if its state was too old. It has computed nothing for a row by then.
+//
+// A write whose WHERE asks for more than the key also asks before it waits. Its row may have ceased to meet the condition before the
+// statement began, and PostgreSQL would not wait for that row.
 
 // firstLook is what has happened to a write by key on a state that may be older than the statement.
 type firstLook struct {
-	state raftlog.Index
-	found bool        // it has found a row, and asked for its lock
-	row   locks.Key   // of that lock
-	grant locks.Grant // of that lock
-	heir  bool        // it may inherit the row (handover.go)
+	state  raftlog.Index
+	found  bool        // it has found a row, and asked for its lock
+	row    locks.Key   // of that lock
+	grant  locks.Grant // of that lock
+	heir   bool        // it may inherit the row (handover.go)
+	unsure bool        // it must not wait for the row, and ends with errMustAsk instead
 }
+
+var errMustAsk = errors.New("the row is locked, and may not meet the condition any more")
 
 // changeByKey runs such a write at READ COMMITTED.
 func (t *Transaction) changeByKey(ctx context.Context, p *Portal) (raftlog.StatementResult, error) {
-	look, held := firstLook{state: t.viewOf(p).Index(), heir: t.mayInherit(p.Plan)}, len(t.locks.Items())
+	result, err := t.tryByKey(ctx, p, p.Plan.Conditional)
+	if !errors.Is(err, errMustAsk) {
+		return result, err
+	}
+	stale, err := t.behind(ctx, p.Plan)
+	if err == nil {
+		err = t.takeView(ctx, p, stale)
+	}
+	if err != nil {
+		return result, err
+	}
+	return t.tryByKey(ctx, p, false)
+}
+
+// tryByKey runs the write on the state that its portal has. unsure is for firstLook.
+func (t *Transaction) tryByKey(ctx context.Context, p *Portal, unsure bool) (raftlog.StatementResult, error) {
+	look, held := firstLook{state: t.viewOf(p).Index(), heir: !unsure && t.mayInherit(p.Plan), unsure: unsure}, len(t.locks.Items())
 	p.byKey = &look
 	result, failure := t.runModify(ctx, p)
 	if p.byKey = nil; look.grant.Inherited != nil && t.hasWorkspace() {

@@ -141,6 +141,7 @@ type Writing struct {
 	// is for the log, and that with Modify (Options.ByExecutor) is for a workspace.
 	SelfContained bool
 	ByRowID       bool    // such a write names its one row by a key that is the SQLite rowid
+	Conditional   bool    // its WHERE asks for more than the key
 	Modify        *Modify // in the place of Ops, where the executor runs it
 	Direct        bool    // it is the part of such a write that is given rows to change
 	MeetsRivals   bool    // Direct: these are rows of ON CONFLICT

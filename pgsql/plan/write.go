@@ -42,6 +42,9 @@ func (a planner) write(s ast.Stmt, tag string) *Statement {
 	}
 	a.callUUIDsFirst(st, &own)
 	st.SelfContained, st.ByRowID = true, own.Change != nil && rowIDOf(own.Change.Target, own.Change.Where).Known()
+	if c := own.Change; c != nil {
+		st.Conditional = len(tree.Conjuncts(c.Where)) > tree.FixedKeyWidth(c.Target, c.Where)
+	}
 	switch {
 	case a.names.Options.ByExecutor:
 		q = own.AsQuery(&a.names.Common)

@@ -243,17 +243,20 @@ func BoundedFrom(q *Query) bool {
 
 // UniqueMatch tells whether the condition fixes all columns of a unique key of
 // the relation to values that do not come from it.
-func UniqueMatch(r *Entry, cond Expr) bool {
+func UniqueMatch(r *Entry, cond Expr) bool { return FixedKeyWidth(r, cond) > 0 }
+
+// FixedKeyWidth returns the number of columns of the key by which a condition is a UniqueMatch, or 0.
+func FixedKeyWidth(r *Entry, cond Expr) int {
 	if cond == nil || r.Relation == nil || r.Family != nil {
-		return false
+		return 0
 	}
 	fixed := map[int16]bool{}
 	CollectFixed(r, cond, fixed)
 	if len(fixed) == 0 {
-		return false
+		return 0
 	}
 	if pk := r.Relation.RowIDPrimaryKey(); pk != nil && fixed[pk.Num] {
-		return true
+		return 1
 	}
 	for _, ix := range r.Relation.Indexes {
 		if !ix.Immediate() || ix.Where != "" {
@@ -264,10 +267,10 @@ func UniqueMatch(r *Entry, cond Expr) bool {
 			all = all && c.Num != 0 && fixed[c.Num]
 		}
 		if all {
-			return true
+			return len(ix.Columns)
 		}
 	}
-	return false
+	return 0
 }
 
 // CollectFixed notes the columns of r that the condition fixes to values from elsewhere.
