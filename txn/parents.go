@@ -99,3 +99,15 @@ func (t *Transaction) lacksChanges(ctx context.Context, index raftlog.Index, tab
 	err := t.reachIndex(ctx, index)
 	return err == nil && (t.space.Lagging.HasAny(tables) || t.node.Store.Changed(tables, t.space.Index)), err
 }
+
+// checkParentsStay fails at REPEATABLE READ if others have deleted one of some parents since the snapshot, which a grant has locked. A new
+// row with the same key is no substitute.
+func (t *Transaction) checkParentsStay(ctx context.Context, parents []locks.Item, g locks.Grant) error {
+	if !t.repeatableRead() || t.reader == nil {
+		return nil
+	}
+	if _, deleted := rowlocks.Since(t.node.Store, t.reader.Index, parents, g.ForUpdate); deleted != nil {
+		return t.checkUnchanged(ctx, deleted)
+	}
+	return nil
+}

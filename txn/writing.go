@@ -225,6 +225,11 @@ func (w *writing) lock(ctx context.Context, failure error) (_ freshness, err err
 	if g.Moved && failure == nil && !p.Upserts() {
 		return stateFresh, errMoved()
 	}
+	if failure == nil {
+		if err := t.checkParentsStay(ctx, f.ParentLocks(), g); err != nil {
+			return stateFresh, err
+		}
+	}
 	w.step.Unlisted = f.Unlisted
 	stale, err := t.outdated(ctx, g, p)
 	if g.Outcome == locks.Outdated {
@@ -292,7 +297,7 @@ func (w *writing) done(ctx context.Context) error {
 // advance rolls the run back, and gives the workspace the newest state. With keeps, the recorded changes are tried on that state, and
 // the write is done if they fit.
 func (w *writing) advance(ctx context.Context, a attempt, keeps bool) (done bool, err error) {
-	t, made := w.tx, *w.step
+	t, made, was := w.tx, *w.step, w.tx.space.Index
 	if keeps {
 		if err := t.takeRows(&made, w.last.changes); err != nil {
 			return false, err
@@ -316,8 +321,8 @@ func (w *writing) advance(ctx context.Context, a attempt, keeps bool) (done bool
 	if p.Modify != nil {
 		return false, errModify
 	}
-	lostParent := func(it locks.Item) bool { return it.Mode == locks.ForKeyShare && !t.locks.Covers(it) } // Another row may have its key now.
-	if st := made.Carried(p.Catalog); keeps && st != nil && !slices.ContainsFunc(w.last.finder.Items, lostParent) {
+	rekeyed, deleted := rowlocks.Since(t.node.Store, was, w.last.finder.ParentLocks(), t.index) // Other rows may have the keys of these now.
+	if st := made.Carried(p.Catalog); keeps && st != nil && !rekeyed && deleted == nil {
 		inserts := !p.Effects.Has(effect.Updates|effect.Deletes) && !p.Upserts()
 		switch err := t.tryStep(ctx, st); {
 		case err == nil:

@@ -290,12 +290,13 @@ func (s Scope) appendParent(items []locks.Item, k *key, values []types.Value) (_
 
 // Parents returns the locks of the rows that have some values of a foreign key.
 func (s Scope) Parents(cat *catalog.Catalog, con *catalog.Constraint, keys [][]types.Value) (items []locks.Item, err error) {
-	for _, k := range s.parentsOf(cat, con) {
-		for i := 0; err == nil && i < len(keys); i++ {
-			items, _, err = s.appendParent(items, &k, keys[i])
+	parents := s.parentsOf(cat, con)
+	for _, key := range keys {
+		for i := 0; err == nil && i < len(parents); i++ {
+			items, _, err = s.appendParent(items, &parents[i], key)
 		}
 	}
-	return slices.Compact(items), s.Workspace.Err(err)
+	return distinct(items), s.Workspace.Err(err)
 }
 
 // oidOf returns the OID in the physical name of a table, an index or a foreign key, 0 for none.

@@ -3,7 +3,6 @@
 package rowlocks
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
@@ -84,14 +83,23 @@ func (f *Finder) Find(changes sqlfsm.Changes, violation *pgerr.Error) error {
 	}
 	f.rivalsAfter(math.MaxInt)
 	f.refused(changes.Refused)
-	if len(f.parents) > 1 {
-		slices.SortFunc(f.parents, func(a, b locks.Item) int {
-			return cmp.Or(cmp.Compare(a.Key.Relation, b.Key.Relation), cmp.Compare(a.Key.Row, b.Key.Row))
-		})
-	}
-	f.Items = append(f.Items, slices.Compact(f.parents)...)
+	f.parents = distinct(f.parents)
+	f.Items = append(f.Items, f.parents...)
 	f.condense()
 	return nil
+}
+
+// ParentLocks returns those of the last changes' locks that are for the rows which foreign keys refer to.
+func (f *Finder) ParentLocks() []locks.Item { return f.parents }
+
+// distinct keeps the first lock of each row.
+func distinct(items []locks.Item) []locks.Item {
+	seen := map[locks.Key]bool{}
+	return slices.DeleteFunc(slices.Compact(items), func(it locks.Item) bool {
+		had := seen[it.Key]
+		seen[it.Key] = true
+		return had
+	})
 }
 
 // spared tells whether PostgreSQL would not have come to the rows that the actions of foreign keys have changed in a

@@ -46,7 +46,7 @@ func TestLocksOfChanges(t *testing.T) {
 			"parent row exclusive; parent_pkey 4 update; parent_code_key update; parent_pkey 5 update", "",
 		}, {
 			"INSERT INTO child VALUES (2), (1), (2), (NULL)", "INSERT INTO @child (c1) VALUES (2), (1), (2), (NULL)",
-			"child row exclusive; parent row share; parent 1 key share; parent 2 key share", "",
+			"child row exclusive; parent row share; parent 2 key share; parent 1 key share", "",
 		},
 	} {
 		finder, _ := f.find(k.statement, k.stored)
