@@ -93,6 +93,8 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 	try := func() (*plan.Statement, error) {
 		if under.Replica != nil {
 			return plan.Replicate(under.Replica, options)
+		} else if ran := under.Ran; ran != nil {
+			return plan.Again(ran.Statement, ran.Catalog, raw, text, options)
 		}
 		return plan.Plan(raw, text, options)
 	}
@@ -118,7 +120,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 	p.OIDs = catalog.OIDs{Next: drawn.Next, End: c.oids.Next}
 	p.Private = c.tx != nil && c.tx.schema() == cat.Replicated()
 	p.Meaning, p.Settings, p.Literals = c.Meaning(literals), c.settings, literals
-	p.ByExecutor, p.Families, p.Gone, p.Replica = under.ByExecutor, under.Families, under.Gone, under.Replica
+	p.ByExecutor, p.Families, p.Gone, p.Replica, p.Ran = under.ByExecutor, under.Families, under.Gone, under.Replica, under.Ran
 	c.notePlan(p)
 	return p, nil
 }

@@ -21,8 +21,8 @@ import (
 //
 // A workspace that is new, or has taken a newer state, gets the operations of the script as the log will
 // run them. No statement whose rows were recorded runs again, and since the transaction has the locks of
-// these rows they fit. DDL is planned again where others have changed the schema; what it makes keeps
-// its OIDs. At SERIALIZABLE what was read is compared, too.
+// these rows they fit. DDL is planned again where others have changed the schema; its names keep
+// their meaning, and what it makes keeps its OIDs. At SERIALIZABLE what was read is compared, too.
 
 // replayer makes one pass over the script.
 type replayer struct {
@@ -120,7 +120,7 @@ func (r *replayer) fit(ctx context.Context, st *script.Step) (*script.Step, erro
 	case !r.replans && st.Catalog.Version == r.schema.Version:
 		return st, nil
 	}
-	next, err := r.tx.planSame(ctx, st.Plan, r.schema)
+	next, err := r.tx.planSame(ctx, st.Plan.AsRun(), r.schema)
 	switch {
 	case err != nil && st.Plan.Kind == plan.Schema: // others have taken the name, or what it was for
 		return nil, err

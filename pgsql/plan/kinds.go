@@ -231,7 +231,7 @@ func (a planner) schemaChange(c *ddl.Change) *Statement {
 func (a planner) authorizedChange(c *ddl.Change) *Statement {
 	st := &Statement{Kind: Schema, Temporary: c.Temporary}
 	st.SchemaChange = SchemaChange{NewCatalog: c.Catalog, Changes: c.Changed, Rewrites: c.Rewrites, Refiled: c.Refiled, Restarts: c.Restarts, OnCommit: c.OnCommit, change: c}
-	st.Placement, st.LocalRestarts, st.Restriction = c.Placement, c.LocalRestarts, c.Restriction
+	st.Placement, st.LocalRestarts, st.Restriction, st.targets = c.Placement, c.LocalRestarts, c.Restriction, c.Targets
 	a.callsOfChange(st, c)
 	if st.Ops = c.Ops; c.Catalog == nil {
 		st.Kind, st.Clears = Write, true

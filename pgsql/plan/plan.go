@@ -184,6 +184,7 @@ type SchemaChange struct {
 	Errand     *ddl.Errand       // of a statement about a subscription
 	EventTag   string            // the command tag that event triggers see; "" where it fires none
 	Events     *ddl.Events       // nil where the database has no event triggers
+	targets    []catalog.Named   // that DROP has named
 	change     *ddl.Change       // until the plan is made
 
 	Placement     catalog.Placement
@@ -211,6 +212,23 @@ func Plan(stmt ast.RawStmt, sql string, opt lookup.Options) (*Statement, error) 
 		}
 		st.Node = stmt.Stmt
 		a.noteEvents(st)
+		return st
+	})
+}
+
+// Again plans DDL or TRUNCATE for a later catalog than the one that it ran in, so that it does the same to the same objects.
+func Again(ran *Statement, in *catalog.Catalog, stmt ast.RawStmt, sql string, opt lookup.Options) (*Statement, error) {
+	opt.Ran = &lookup.Ran{Then: in, Now: opt.Catalog, Targets: ran.targets}
+	if s, ok := stmt.Stmt.(*ast.CreateFunctionStmt); ok && (s.Body != nil || s.Return != nil) { // The catalog keeps the names of such a body as they are written.
+		opt.Ran = nil
+	}
+	if ran.Kind != Schema || len(ran.Ops) > 0 {
+		return Plan(stmt, sql, opt)
+	}
+	a := newPlanner(sql, opt, analyze.Statement) // IF EXISTS or IF NOT EXISTS has skipped it.
+	return a.finished(func() *Statement {
+		st := a.authorizedChange(ddl.New(a.analyzer).Nothing())
+		st.Tag, st.Node = ran.Tag, ran.Node
 		return st
 	})
 }

@@ -68,6 +68,8 @@ type Circumstances struct {
 	// Families, unless nil, is the earlier catalog whose children and partitions it goes over. Such a plan is for
 	// one run of its statement.
 	Families *catalog.Catalog
+	// Ran, unless nil, is the plan by which this DDL has run in its block (plan.Again).
+	Ran *Plan
 	// Gone is plan.Options.Gone. A plan with any is for one run, too.
 	Gone []uint32
 	// Replica, unless nil, takes the place of the statement: the plan is that of plan.Replicate.
@@ -320,11 +322,21 @@ func (p *Plan) WithoutKeys() *Plan {
 // Replanning returns the circumstances for another plan of the statement. Once a statement is under way it keeps the
 // children and partitions that it has found, as in PostgreSQL.
 func (p *Plan) Replanning(cat *catalog.Catalog) Circumstances {
-	under := Circumstances{Catalog: cat, Literals: p.Literals, ByExecutor: p.ByExecutor, Families: p.Families, Gone: p.Gone, Replica: p.Replica}
+	under := Circumstances{Catalog: cat, Literals: p.Literals, ByExecutor: p.ByExecutor, Families: p.Families, Gone: p.Gone, Replica: p.Replica, Ran: p.Ran}
 	if p.ForPart > 0 && p.Families == nil {
 		under.Families = p.Catalog
 	}
 	return under
+}
+
+// AsRun returns the plan for DDL that has run, and has to do the same when it is planned again.
+func (p *Plan) AsRun() *Plan {
+	if p.Ran != nil {
+		return p
+	}
+	next := *p
+	next.Ran = p
+	return &next
 }
 
 // UnderWay returns the plan for a statement that has found its children and partitions.

@@ -209,7 +209,7 @@ func (p Planner) DropRole(s *ast.DropRoleStmt) *ddl.Change {
 		if spec.Kind != ast.RoleNamed {
 			p.failf(-1, pgerr.InvalidParameterValue, "cannot use special role specifier in DROP ROLE")
 		}
-		if s.MissingOk && p.names.Catalog.Role(spec.Name) == nil {
+		if s.MissingOk && (p.names.Catalog.Role(spec.Name) == nil || p.names.Naming().Role(spec.Name) == nil) {
 			p.skip("role \"%s\"", spec.Name)
 			continue
 		}

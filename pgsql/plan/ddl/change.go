@@ -18,14 +18,15 @@ type Change struct {
 	Ops       []emit.Op
 	Changed   []uint32 // relations and schemas
 	Rewrites  []catalog.Rewrite
-	Refiled   []uint32  // tables that PostgreSQL would rewrite
-	Restarts  []uint32  // sequences that go back to their start
-	OnCommit  *OnCommit // of a temporary table that is created
-	Temporary bool      // nothing but temporary relations changes
-	Fill      *Fill     // puts the rows of a query into a table, after Ops; or nil
-	Counts    bool      // the client is told how many
-	Scans     []Scan    // give the rows of the operations that store some
-	Role      uint32    // that the functions of Fill run as, 0 for the client's
+	Targets   []catalog.Named // that DROP has named
+	Refiled   []uint32        // tables that PostgreSQL would rewrite
+	Restarts  []uint32        // sequences that go back to their start
+	OnCommit  *OnCommit       // of a temporary table that is created
+	Temporary bool            // nothing but temporary relations changes
+	Fill      *Fill           // puts the rows of a query into a table, after Ops; or nil
+	Counts    bool            // the client is told how many
+	Scans     []Scan          // give the rows of the operations that store some
+	Role      uint32          // that the functions of Fill run as, 0 for the client's
 	Relies    func(func(relation uint32, version uint64))
 
 	Placement     catalog.Placement

@@ -31,24 +31,22 @@ func (d *Planner) Drop(s *ast.DropStmt) *Change {
 		d.failf(-1, pgerr.FeatureNotSupported, "DROP INDEX CONCURRENTLY does not support CASCADE")
 	}
 	drop := newDropper(d, s.Behavior)
-	for _, names := range s.Names {
-		drop.target(s, names)
-	}
-	for _, name := range s.Types {
-		drop.targetType(s, name)
-	}
-	for i := range s.Functions {
-		if IsEntity(s.Object) {
-			drop.targetEntity(s, nil, &s.Functions[i])
-		} else {
-			drop.targetFunction(s, &s.Functions[i])
-		}
+	if ran := d.names.Options.Ran; ran != nil {
+		drop.targetAgain(ran.Targets)
+	} else {
+		drop.targetAll(s)
 	}
 	if len(drop.roots) == 0 {
 		return d.Nothing()
 	}
+	var dropped []catalog.Named
+	for _, r := range drop.roots {
+		dropped = append(dropped, catalog.Named{Class: r.address().Class, OID: r.address().OID})
+	}
 	drop.run()
-	return d.Finish()
+	c := d.Finish()
+	c.Targets = dropped
+	return c
 }
 
 // dropper drops objects with what depends on them.
@@ -89,6 +87,37 @@ type root struct {
 	function  *catalog.Function
 	extension *catalog.Extension
 	entity    *catalog.Entity
+}
+
+// targetAll resolves the names of the statement.
+func (d *dropper) targetAll(s *ast.DropStmt) {
+	for _, names := range s.Names {
+		d.target(s, names)
+	}
+	for _, name := range s.Types {
+		d.targetType(s, name)
+	}
+	for i := range s.Functions {
+		if IsEntity(s.Object) {
+			d.targetEntity(s, nil, &s.Functions[i])
+		} else {
+			d.targetFunction(s, &s.Functions[i])
+		}
+	}
+}
+
+// targetAgain takes the objects that the statement has dropped when it ran, as far as they are still there.
+func (d *dropper) targetAgain(dropped []catalog.Named) {
+	cat := d.names.Catalog
+	for _, o := range dropped {
+		if r := cat.RelationByOID(o.OID); r != nil {
+			d.roots = append(d.roots, root{name: d.describe(r), relation: r, index: r.Index})
+		} else if x := cat.ExtensionByOID(o.OID); x != nil {
+			d.roots = append(d.roots, root{name: "extension " + x.Name, extension: x})
+		} else if !cat.Lacks(catalog.Need{Class: o.Class, OID: o.OID}) {
+			d.roots = append(d.roots, d.rootOf(o))
+		}
+	}
 }
 
 // target resolves one name of the statement.

@@ -163,7 +163,7 @@ func (d *Planner) findFunction(object ast.ObjectType, o *ast.ObjectWithArgs, mis
 	rv := RangeVarOf(o.Name)
 	schemas := d.names.Options.SearchPath
 	if rv.Schema != "" {
-		if d.names.Catalog.SchemaNamed(schemas, rv.Schema) == nil {
+		if d.names.Schema(rv.Schema) == nil {
 			if missingOk {
 				d.names.Notice(pgerr.SuccessfulCompletion, "schema \"%s\" does not exist, skipping", rv.Schema)
 				return nil
@@ -184,12 +184,12 @@ func (d *Planner) findFunction(object ast.ObjectType, o *ast.ObjectWithArgs, mis
 	args := d.argTypes(o)
 	var found []*catalog.Function
 	for i, name := range schemas {
-		s := d.names.Catalog.SchemaNamed(d.names.Options.SearchPath, name)
+		s := d.names.Schema(name)
 		if s == nil || slices.Contains(schemas[:i], name) {
 			continue
 		}
 		args := d.storedArgs(s.OID, rv.Name, o.Args, args)
-		for _, f := range d.names.Catalog.FunctionsNamed(s.OID, rv.Name) {
+		for _, f := range d.names.FunctionsIn(s, rv.Name) {
 			if o.Unspecified && (object == ast.ObjectRoutine || f.Word() == word) || !o.Unspecified && (slices.Equal(f.ArgTypes, args) || object != ast.ObjectFunction && d.sameWithOuts(f, o)) {
 				found = append(found, f)
 			}

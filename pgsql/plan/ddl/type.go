@@ -20,14 +20,10 @@ func (d *Planner) findType(names []string) types.OID {
 			return t.OID
 		}
 	}
-	t := d.names.Catalog.ResolveType(d.names.Options.SearchPath, rv.Name)
-	if rv.Schema != "" {
-		schema := d.names.Catalog.SchemaNamed(d.names.Options.SearchPath, rv.Schema)
-		if schema == nil {
-			d.failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", rv.Schema)
-		}
-		t = d.names.Catalog.Type(schema.OID, rv.Name)
+	if rv.Schema != "" && d.names.Schema(rv.Schema) == nil {
+		d.failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", rv.Schema)
 	}
+	t := d.names.DeclaredNamed(names[max(len(names)-2, 0):])
 	if t == nil {
 		return 0
 	}

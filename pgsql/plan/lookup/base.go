@@ -31,7 +31,7 @@ func (l *Names) Shell(t *ast.TypeName) *catalog.Type {
 	if t.PctType || len(t.ArrayBounds) > 0 || len(t.Names) == 1 && types.ByName(t.Names[0]) != nil {
 		return nil
 	}
-	if found := l.declaredNamed(t.Names); found != nil && types.IsShell(found.OID) {
+	if found := l.DeclaredNamed(t.Names); found != nil && types.IsShell(found.OID) {
 		l.UseType(found.OID)
 		return found
 	}

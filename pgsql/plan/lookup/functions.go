@@ -95,7 +95,7 @@ func (l *Names) Function(call *ast.FuncCall, in []types.OID, names []string) (fo
 			return nil, t.OID
 		}
 		// Release 0.1 calls a function that takes the argument, and programs may rely on it.
-		if t := l.declaredNamed(call.Name); t != nil && best == nil && typeconv.CastByCall(types.ByOID(l.Catalog.BaseType(t.OID)), in[0]) {
+		if t := l.DeclaredNamed(call.Name); t != nil && best == nil && typeconv.CastByCall(types.ByOID(l.Catalog.BaseType(t.OID)), in[0]) {
 			l.Found.CastCalls = l.Found.CastCalls || l.Views == 0
 			return nil, l.declaredType(&ast.TypeName{At: call.At, Names: call.Name}, t)
 		}
@@ -155,11 +155,11 @@ func (l *Names) functionsNamed(names []string, pos int) []*builtin.Function {
 		return system
 	}
 	n := UsedName{path: l.Options.SearchPath, schema: schema, name: name, isFunction: true}
-	if schema != "" && l.Catalog.SchemaNamed(n.path, schema) == nil {
+	if schema != "" && l.Schema(schema) == nil {
 		l.Failf(pos, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", schema)
 	}
 	l.enterSchema(schema, pos)
-	n.newest = n.newestFunction(l.Catalog)
+	n.newest = n.newestFunction(l.Naming())
 	l.Found.Used = append(l.Found.Used, n)
 	if n.newest == 0 {
 		return system
@@ -184,8 +184,8 @@ func (l *Names) functionsNamed(names []string, pos int) []*builtin.Function {
 		if IsTemporaryName(schema) && n.schema == "" { // as in PostgreSQL it is not searched for functions
 			continue
 		}
-		if s := l.Catalog.SchemaNamed(n.path, schema); s != nil {
-			for _, f := range l.Catalog.FunctionsNamed(s.OID, name) {
+		if s := l.Schema(schema); s != nil {
+			for _, f := range l.FunctionsIn(s, name) {
 				add(asCalled(f))
 			}
 		}

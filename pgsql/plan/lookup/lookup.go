@@ -101,7 +101,7 @@ func (n *UsedName) Find(cat *catalog.Catalog) *catalog.Relation {
 func (l *Names) lookUp(rv *ast.RangeVar) *catalog.Relation {
 	n := UsedName{path: l.Options.SearchPath, schema: rv.Schema, name: rv.Name}
 	l.enterSchema(rv.Schema, rv.Pos())
-	r := n.Find(l.Catalog)
+	r := meant(l, n.Find, func(r *catalog.Relation) *catalog.Relation { return l.Catalog.RelationByOID(r.OID) })
 	if r != nil {
 		n.OID = r.OID
 		l.Found.Used = append(l.Found.Used, n)
@@ -146,6 +146,8 @@ type Options struct {
 	Named func(*catalog.Relation)
 	// Families, unless nil, is the catalog that says which children and partitions a table has.
 	Families *catalog.Catalog
+	// Ran is nil unless the statement is DDL that has run already.
+	Ran *Ran
 	// Gone are the tables of which searches see more rows than they have: those in catalog.GonePhysical.
 	Gone []uint32
 

@@ -107,7 +107,7 @@ func (l *Names) lookupType(t *ast.TypeName) types.OID {
 				return bt.OID
 			}
 		}
-		if l.Catalog.SchemaNamed(l.Options.SearchPath, t.Names[0]) == nil {
+		if l.Schema(t.Names[0]) == nil {
 			l.Failf(t.Pos(), pgerr.InvalidSchemaName, "schema \"%s\" does not exist", t.Names[0])
 		}
 		if t.Names[0] == "information_schema" {
@@ -116,22 +116,11 @@ func (l *Names) lookupType(t *ast.TypeName) types.OID {
 			}
 		}
 	}
-	if declared := l.declaredNamed(t.Names); declared != nil {
+	if declared := l.DeclaredNamed(t.Names); declared != nil {
 		return l.declaredType(t, declared)
 	}
 	l.Failf(t.Pos(), pgerr.UndefinedObject, "type \"%s%s\" does not exist", strings.Join(t.Names, "."), strings.Repeat("[]", min(len(t.ArrayBounds), 1)))
 	return 0
-}
-
-// declaredNamed returns the type that a schema declares under a name, which may be qualified, or nil.
-func (l *Names) declaredNamed(names []string) *catalog.Type {
-	if len(names) == 1 {
-		return l.Catalog.ResolveType(l.Options.SearchPath, names[0])
-	}
-	if schema := l.Catalog.SchemaNamed(l.Options.SearchPath, names[0]); schema != nil && len(names) == 2 {
-		return l.Catalog.Type(schema.OID, names[1])
-	}
-	return nil
 }
 
 func (l *Names) unsupportedType(t *ast.TypeName, ut *catalog.Type) {
