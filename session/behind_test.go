@@ -35,3 +35,30 @@ func TestFollowerNoticesNewColumnsBeforeBind(t *testing.T) {
 		})
 	}
 }
+
+// DDL that skips missing objects, or goes over all of a kind, knows what another node has just acknowledged.
+func TestFollowerSurveysTheNewestSchema(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		nodes := sqltest.Start(t, 2).Nodes
+		other, client := nodes[0].Connect(), nodes[1].Connect()
+		for _, before := range []string{"SELECT", "BEGIN; INSERT INTO old VALUES (1)", "BEGIN; CREATE TABLE own ()"} {
+			for _, k := range []struct{ others, own, check string }{
+				{"CREATE TABLE t ()", "DROP TABLE IF EXISTS t", "to_regclass('t') IS NULL"},
+				{"CREATE TABLE t ()", "DO 'BEGIN DROP TABLE IF EXISTS t, spare; END'", "to_regclass('t') IS NULL"},
+				{"DROP TABLE spare", "CREATE TABLE IF NOT EXISTS spare ()", "to_regclass('spare') IS NOT NULL"},
+				{"CREATE TABLE t ()", "GRANT SELECT ON ALL TABLES IN SCHEMA public TO public", "has_table_privilege('public', 't', 'SELECT')"},
+				{"CREATE INDEX ON spare (n)", "CREATE TABLE t (LIKE spare INCLUDING ALL)", "to_regclass('t_n_idx') IS NOT NULL"},
+			} {
+				must(t, client, "DROP TABLE IF EXISTS t, own, old, spare; CREATE TABLE old (n int); CREATE TABLE spare (n int)")
+				must(t, client, before)
+				must(t, other, k.others)
+				must(t, client, k.own)
+				must(t, client, "COMMIT")
+				if got := sqltest.Run(other, "SELECT "+k.check); got != "t" {
+					t.Errorf("%s; %s: %s is %s", before, k.own, k.check, got)
+				}
+			}
+		}
+	})
+}

@@ -275,8 +275,9 @@ func (s *Session) execute(ctx context.Context, p *portal, rowsMax int64, last bo
 	if !p.started {
 		defer s.statementEnded(ctx, p, s.statementBegan(p), &err)
 		p.started = true
-		for _, n := range p.Plan.Notices {
-			s.notice(n, r)
+		if err := s.announce(ctx, p, r); err != nil {
+			p.finished = true
+			return err
 		}
 		done, err := s.run(ctx, p, rowsMax, last, r)
 		p.keepPlan()

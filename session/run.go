@@ -49,6 +49,17 @@ func (s *Session) run(ctx context.Context, p *portal, rowsMax int64, last bool, 
 	return s.utility(ctx, p, last, r)
 }
 
+// announce sends the notices of a statement's plan, once it is known which objects the statement skips.
+func (s *Session) announce(ctx context.Context, p *portal, r *pgwire.Reply) error {
+	if err := s.client.Resurvey(ctx, &p.Portal); err != nil {
+		return err
+	}
+	for _, n := range p.Plan.Notices {
+		s.notice(n, r)
+	}
+	return nil
+}
+
 // write runs a statement that changes data or schema.
 func (s *Session) write(ctx context.Context, p *portal, rowsMax int64, last bool, r *pgwire.Reply) (done bool, err error) {
 	if p.Plan.Function != nil {

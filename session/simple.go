@@ -124,12 +124,12 @@ func (s *Session) runSimple(ctx context.Context, planned *plans.Plan, params []t
 		return pgerr.New(pgerr.UndefinedParameter, "there is no parameter $1")
 	}
 	p := &portal{Portal: txn.Portal{Plan: planned, Params: params}, plain: true, started: true}
-	for _, n := range planned.Notices {
-		s.notice(n, r)
-	}
 	defer s.statementEnded(ctx, p, s.statementBegan(p), &err)
 	ctx, cancel := s.client.Limit(ctx)
 	defer cancel()
+	if err := s.announce(ctx, p, r); err != nil {
+		return err
+	}
 	done, err := s.run(ctx, p, 0, last, r)
 	if err == nil && !done {
 		s.describe(p, r)

@@ -33,6 +33,9 @@ func (c *Client) Write(ctx context.Context, p *Portal, last bool, hold func() An
 	if err := c.followLocal(ctx, p); err != nil {
 		return result, false, err
 	}
+	if err := c.Resurvey(ctx, p); err != nil {
+		return result, false, err
+	}
 	if err := c.replicateFor(ctx, p); err != nil {
 		return result, false, err
 	}
