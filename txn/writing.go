@@ -181,7 +181,8 @@ func (w *writing) source() source {
 // dependsOnData tells whether a statement with this failure might succeed on another state.
 func dependsOnData(failure error) bool {
 	code := pgerr.Code(failure)
-	return len(code) == 5 && code[0] == '2' && !sqlfsm.RowDiffers(failure)
+	byPolicy := code == pgerr.InsufficientPrivilege
+	return byPolicy || len(code) == 5 && code[0] == '2' && !sqlfsm.RowDiffers(failure)
 }
 
 // catchUp finds out whether a run has failed on a state that is older than the statement. A write by key skips the read index, so its

@@ -152,14 +152,14 @@ func (r *run) tryUpsert(u *txn.Upserting, e event, changed places) (done event, 
 	} else if updates {
 		updates, err = r.resolve(rival, e)
 	}
-	if err != nil || !updates {
+	if err == nil && updates {
+		err = r.generate(rival)
+	}
+	if err == nil && updates {
+		err = r.verify(rival)
+	}
+	if err != nil || !updates { // An error stands only if the rival is still the same once it is locked.
 		u.Meet(rowid)
-		return done, err
-	}
-	if err := r.generate(rival); err != nil {
-		return done, err
-	}
-	if err := r.verify(rival); err != nil {
 		return done, err
 	}
 	return rival, u.Write(rival.RowChange, rival.row())
