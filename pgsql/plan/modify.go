@@ -132,14 +132,15 @@ const (
 // Reference is a foreign key as a row at one of its ends sees it.
 type Reference struct {
 	catalog.ForeignKeyRef
-	Referenced bool         // the row is the one that others refer to
-	Places     []int        // of the key in the row
-	Action     *Stage       // on those that refer to it, or nil; its parameter is a list of old and new keys
-	Ruled      *RuledAction // in its place, where their table has rules
-	Asserted   bool         // SQLite does not know it (catalog.KeyAsserted)
-	Restricts  bool         // its check cannot be deferred
-	Always     bool         // its check may fail although no key is missing
-	Dangles    *Formula     // has a row where the key is referred to, and is not there
+	Referenced    bool         // the row is the one that others refer to
+	Places        []int        // of the key in the row
+	Action        *Stage       // on those that refer to it, or nil; its parameter is a list of old and new keys
+	Ruled         *RuledAction // in its place, where their table has rules
+	Asserted      bool         // SQLite does not know it (catalog.KeyAsserted)
+	Restricts     bool         // its check cannot be deferred
+	FollowsAction bool         // the check comes after an action: its own, or that of a partitioned table
+	Always        bool         // its check may fail although no key is missing
+	Dangles       *Formula     // has a row where the key is referred to, and is not there
 }
 
 // RuledAction is the statements that rules make of the action of a foreign key.

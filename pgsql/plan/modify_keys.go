@@ -122,7 +122,7 @@ func (c *changing) referredTo(refs []catalog.ForeignKeyRef) {
 			}
 		}
 		r := c.reference(ref, columns, c.Old, false)
-		r.Referenced, r.Restricts = true, act.kind() != 'a'
+		r.Referenced, r.Restricts, r.FollowsAction = true, act.kind() != 'a', act.acts()
 		switch {
 		case !act.acts() || ref.Constraint.Parent != 0:
 		case c.analyzer.HasRules(act.Relation, act.causes()):

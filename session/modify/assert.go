@@ -246,7 +246,7 @@ func (r *run) assertOf(ctx context.Context, a *assertion, events []event) error 
 	first, violation, key := events[0], a.violation, a.key // the transaction keeps these, and not all events
 	found, err := r.tx.Assert(ctx, p, len(events), func(found []types.Value) error {
 		// Since the snapshot, others have taken the parent away, or have added a child that the action would have reached.
-		if key != nil && (!key.Referenced || acts(*key)) && r.tx.Isolation >= ast.RepeatableRead {
+		if key != nil && (!key.Referenced || key.FollowsAction) && r.tx.Isolation >= ast.RepeatableRead {
 			return script.Conflict(nil)
 		}
 		return violation(first, found)
