@@ -14,7 +14,6 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/sequence"
-	"polyreme/sqlfsm"
 	"polyreme/txn/local"
 	"polyreme/txn/plans"
 )
@@ -22,9 +21,6 @@ import (
 // nextval in a workspace draws through the log, so that no other transaction is given the same value
 // whenever this one commits. As in PostgreSQL the values are lost when it does not. So does setval: it is
 // there for all at once, and ROLLBACK does not undo it.
-//
-// A sequence that the transaction has made or altered is its own. It moves in the workspace, and the
-// entry has the state that it is left in.
 
 // sessionValues are the last values that nextval gave in the session.
 type sessionValues struct {
@@ -49,98 +45,6 @@ func (v *sessionValues) list() []raftlog.Draw {
 func (c *Client) ForgetDrawn() {
 	clear(c.drawn.values)
 	c.drawn.last = 0
-}
-
-// ownSequences are those that a transaction has made or altered. A copy stays as it is.
-type ownSequences struct {
-	owned map[uint32]*position
-	moved []uint32 // by the statement that runs
-	moves int      // how often nextval and setval have moved one of them
-}
-
-// position is where nextval or setval has last left an own sequence. Copies of ownSequences share it, so that ROLLBACK TO
-// does not undo it. DDL on the sequence begins a new one, which ROLLBACK TO does undo.
-type position struct {
-	value  int64
-	called bool
-	move   int // ownSequences.moves then; 0 before any
-}
-
-func (s *ownSequences) own(sequences []uint32) {
-	if len(sequences) == 0 {
-		return
-	}
-	owned := map[uint32]*position{}
-	maps.Copy(owned, s.owned)
-	for _, oid := range sequences {
-		owned[oid] = &position{}
-	}
-	s.owned = owned
-}
-
-// has tells whether a sequence is one of them.
-func (s *ownSequences) has(oid uint32) bool { return s.owned[oid] != nil }
-
-// moveTo records the position of one.
-func (s *ownSequences) moveTo(oid uint32, value int64, called bool) {
-	s.moves++
-	*s.owned[oid] = position{value, called, s.moves}
-}
-
-// note takes down that a sequence has moved, and tells whether it is the transaction's own.
-func (s *ownSequences) note(oid uint32) bool {
-	if s.has(oid) && !slices.Contains(s.moved, oid) {
-		s.moved = append(slices.Clip(s.moved), oid)
-	}
-	return s.has(oid)
-}
-
-// movedSequences returns the operations that put the transaction's own sequences where the last statement
-// has left them.
-func (t *Transaction) movedSequences() (operations []raftlog.Operation, err error) {
-	moved := t.sequences.moved
-	t.sequences.moved = nil
-	for _, oid := range moved {
-		if cat := t.schema(); !t.sequences.has(oid) || cat != nil && cat.Sequence(oid) == nil {
-			continue // an earlier statement has moved it, and it is gone
-		}
-		op, err := t.space.SequenceState(oid)
-		if err != nil {
-			return nil, err
-		}
-		operations = append(operations, op)
-	}
-	return operations, nil
-}
-
-// keepSequences has the script keep what the statement that runs has done to the transaction's own sequences so far, for another workspace.
-func (t *Transaction) keepSequences() error {
-	moved, err := t.movedSequences()
-	for _, op := range moved {
-		t.script.MoveSequence(op)
-	}
-	return err
-}
-
-// rollBackSequences is the part of ROLLBACK TO that is about own sequences. Their DDL is undone, but as in PostgreSQL
-// what nextval and setval have done since the savepoint is not.
-func (t *Transaction) rollBackSequences(to ownSequences) error {
-	moves := t.sequences.moves
-	t.sequences = to
-	t.sequences.moves = moves
-	for _, oid := range slices.Sorted(maps.Keys(to.owned)) {
-		at := to.owned[oid]
-		if cat := t.schema(); at.move <= to.moves || cat != nil && cat.Sequence(oid) == nil {
-			continue
-		}
-		t.script.MoveSequence(sqlfsm.SequenceAt(oid, at.value, at.called))
-		if t.space != nil {
-			if err := t.space.ShowSequence(oid, at.value, at.called); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }
 
 // returnReserves comes before a statement that may read the state of sequences, which is to have the last values that were given, and not

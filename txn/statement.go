@@ -38,6 +38,9 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	if err := t.renewRows(ctx, p); err != nil {
 		return result, err
 	}
+	if err := t.renewSequences(ctx, p); err != nil {
+		return result, err
+	}
 	st := t.statementStep(p)
 	if !st.Local() {
 		t.changed.NoteStatement()

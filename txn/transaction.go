@@ -212,7 +212,7 @@ func (t *Transaction) statementStep(p *Portal) *script.Step {
 	if p.Plan.IsLocal() {
 		return t.localStep(p)
 	}
-	t.sequences.own(p.Plan.Sequences())
+	t.sequences.own(t.sequencesTakenBy(p.Plan))
 	st := &script.Step{Form: script.Statement, Number: t.script.Number(), Plan: p.Plan, Params: p.Params, Settings: t.settings, Catalog: p.Plan.Catalog}
 	if st.Ahead, st.Operations = p.ahead, p.ahead.Rest(p.Plan.Statement, p.operations(st.Number)); p.Plan.Target != 0 {
 		st.Tables = []uint32{p.Plan.Target}

@@ -178,7 +178,7 @@ type SchemaChange struct {
 	Fill       *emit.Op          // stores the rows of the first of Calls after Ops, or nil
 	Scans      []uint32          // tables for whose rows Calls compute values, or test constraints
 	Clears     bool              // it is a Write that empties tables as a whole, whatever rows a snapshot shows
-	Restarts   []uint32          // sequences that go back to their start
+	Restarts   []uint32          // sequences that it gives a position
 	OnCommit   *ddl.OnCommit     // of a temporary table that is created
 	Function   *catalog.Function // that is made: one in PL/pgSQL is for the session to check
 	Errand     *ddl.Errand       // of a statement about a subscription

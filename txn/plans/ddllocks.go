@@ -50,6 +50,9 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 			l.add(oid, locks.AccessExclusive)
 		}
 	}
+	for _, oid := range st.Restarts {
+		l.add(oid, locks.ShareRowExclusive)
+	}
 	if st.Clears {
 		return
 	}
@@ -421,7 +424,7 @@ func (d ddl) modeFor(was *catalog.Relation, before, after *catalog.Catalog) lock
 		!reflect.DeepEqual(was.View, is.View) || was.Owner != is.Owner ||
 		was.Key != nil && len(before.AllChildren(was.OID)) != len(after.AllChildren(was.OID)):
 		return d.mode
-	case referring > 0:
+	case referring > 0, !reflect.DeepEqual(was.Sequence, is.Sequence):
 		return locks.ShareRowExclusive
 	}
 	return d.others

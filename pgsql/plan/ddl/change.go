@@ -20,7 +20,7 @@ type Change struct {
 	Rewrites  []catalog.Rewrite
 	Targets   []catalog.Named // that DROP has named
 	Refiled   []uint32        // tables that PostgreSQL would rewrite
-	Restarts  []uint32        // sequences that go back to their start
+	Restarts  []uint32        // sequences that it gives a position
 	OnCommit  *OnCommit       // of a temporary table that is created
 	Temporary bool            // nothing but temporary relations changes
 	Fill      *Fill           // puts the rows of a query into a table, after Ops; or nil
@@ -67,6 +67,9 @@ func (d *Planner) Finish() *Change {
 			d.Restrict(d.restricted, d.Edit.DroppedNeeds()...)
 		}
 		c.Restriction = d.restriction
+		for _, r := range d.Edit.Restarts() {
+			c.Restarts = append(c.Restarts, r.Sequence)
+		}
 	}
 	c.Ops = append(c.Ops, d.ops...)
 	c.Changed, c.Refiled = d.Edit.Changed(), d.refiled
