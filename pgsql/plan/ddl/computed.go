@@ -152,7 +152,9 @@ func (d *Planner) testRows(r *catalog.Relation, test rowTest) {
 // table that has the values, "" for none.
 func (t *alteration) scan() (scratch string) {
 	tests, hidden := t.clientTests(), t.staleHidden()
-	travels := len(hidden) > 0 || slices.ContainsFunc(slices.Collect(maps.Keys(t.values)), t.clientComputes)
+	travels := len(hidden) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(t.values)), func(v rowValue) bool {
+		return needsSession(t.names.Catalog, v.x)
+	})
 	if !travels && len(tests) == 0 {
 		return ""
 	}
@@ -186,20 +188,6 @@ func (t *alteration) scan() (scratch string) {
 	t.AddSQL("CREATE TABLE " + scratch + " (k INTEGER PRIMARY KEY, " + strings.Join(names, " ANY, ") + " ANY) STRICT")
 	t.add(emit.Op{Step: emit.StoreRows, SQL: "INSERT INTO " + scratch + " VALUES (?" + strings.Repeat(", ?", len(names)) + ")", Table: scratch, Call: len(t.scans)})
 	return scratch
-}
-
-// clientComputes tells whether the client's node has to compute the new values of a column. That includes numbers of a sequence that is
-// older than the statement: others may draw from it before COMMIT, and the log would then give the rows other numbers.
-func (t *alteration) clientComputes(num int16) bool {
-	x, draws, makes := t.values[num].x, false, false
-	tree.WalkCalls(x, func(f *tree.Call) {
-		if !f.Fn.Effects.Has(effect.Draws) || len(f.Args) == 0 {
-			return
-		}
-		sequence, named := f.Args[0].(*tree.Const)
-		draws, makes = true, makes || named && t.names.Catalog.RelationByOID(uint32(sequence.Val.Int64())) == nil
-	})
-	return draws && !makes || needsSession(t.names.Catalog, x)
 }
 
 // fillFrom has a new column filled with what the one row of a scratch table has in it, and returns that value.
@@ -270,7 +258,7 @@ func (t *alteration) neededColumns(tests []rowTest, hidden []catalog.HiddenColum
 	}
 	for _, num := range slices.Sorted(maps.Keys(t.values)) {
 		v := t.values[num]
-		if needed[num] = needed[num] || t.clientComputes(num); needed[num] && t.addsGenerated(t.r.ColumnByNum(num)) {
+		if needed[num] = needed[num] || needsSession(t.names.Catalog, v.x); needed[num] && t.addsGenerated(t.r.ColumnByNum(num)) {
 			note(v)
 		}
 	}
