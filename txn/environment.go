@@ -137,6 +137,9 @@ func (c *Client) catalogFunctions(cat *catalog.Catalog) *catalog.Functions {
 		Size:    c.relationSize,
 		Values:  func() *types.Env { return &c.settings.Env },
 	}
+	if c.Shares() {
+		f.facts.Later = c.node.Catalogs.Last
+	}
 	return &f.facts
 }
 

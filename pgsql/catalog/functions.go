@@ -15,6 +15,8 @@ import (
 type Functions struct {
 	// Current returns the catalog of the snapshot that the connection reads.
 	Current func() *Catalog
+	// Later, unless nil, may return a newer catalog. A row that is read anew after a wait can have a value of an enum that only this one knows.
+	Later func() *Catalog
 	// Path returns the session's search path, for the printing of names where
 	// the caller does not give one. Nil is an empty path.
 	Path func() []string
@@ -243,7 +245,18 @@ func (f *Functions) Name(kind types.OID, oid uint32, path []string) (name string
 }
 
 // Enum returns an enum, or nil.
-func (f *Functions) Enum(oid types.OID) *types.Enum { return f.Current().Enum(oid) }
+func (f *Functions) Enum(oid types.OID) *types.Enum {
+	e := f.Current().Enum(oid)
+	if e == nil || f.Later == nil {
+		return e
+	}
+	if later := f.Later(); later != nil && later.Version > f.Current().Version {
+		if now := later.Enum(oid); now != nil && len(now.Values) > len(e.Values) {
+			return now
+		}
+	}
+	return e
+}
 
 // Fields returns those of a composite type.
 func (f *Functions) Fields(oid types.OID) []types.RecordField { return f.Current().Fields(oid) }
