@@ -261,6 +261,9 @@ func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) 
 	return result, nil
 }
 
+// BeginStatement makes the next operation the first of its statement, as it will be in the log. Its random values depend on that.
+func (w *Workspace) BeginStatement() { w.view.executor.restart() }
+
 // Tally has the usage of the operations that run from now on reported, or none if tell is nil.
 func (w *Workspace) Tally(tell func(*sqlite.Usage)) { w.view.executor.tally = tell }
 

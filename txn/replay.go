@@ -124,7 +124,7 @@ func (r *replayer) fit(ctx context.Context, st *script.Step) (*script.Step, erro
 	switch {
 	case err != nil && st.Plan.Kind == plan.Schema: // others have taken the name, or what it was for
 		return nil, err
-	case err != nil, next.Kind != st.Plan.Kind, next.Modify != nil, (next.Fill == nil) != (st.Plan.Fill == nil):
+	case err != nil, next.Kind != st.Plan.Kind, next.Modify != nil, !next.StoresAs(st.Plan):
 		return nil, errSchemaConflict()
 	}
 	return st.Replanned(next), nil
@@ -153,6 +153,7 @@ func (r *replayer) run(ctx context.Context, st *script.Step) error {
 	if err := r.spilled(ctx, st); err != nil {
 		return err
 	}
+	t.space.BeginStatement()
 	if err := r.operations(ctx, st, allOf(st.Operations)); err != nil {
 		return err
 	}

@@ -35,7 +35,8 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	} else if t.oneSnapshot() && p.Plan.Scans != nil && !p.Plan.IsLocal() && t.node.Store.Changed(p.Plan.Scans, t.space.Index) { // it has not seen all rows
 		return result, script.Conflict(nil)
 	}
-	if err := t.renewRows(ctx, p); err != nil {
+	outdated, err := t.renewRows(ctx, p)
+	if err != nil {
 		return result, err
 	}
 	if err := t.renewSequences(ctx, p); err != nil {
@@ -47,10 +48,14 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	}
 	t.equipLog(st)
 	t.space.Conn.SpillTo(t.maintenanceSpace())
+	t.space.BeginStatement()
 	if result, err = t.run(ctx, st, st.Operations); t.repeatableRead() && st.Ahead != nil && dependsOnData(err) { // for rows that are gone
 		return result, script.Conflict(nil)
 	} else if err != nil {
 		return result, err
+	}
+	if outdated && p.Plan.Volatile {
+		t.noteProvisional(p.Plan)
 	}
 	for i := 0; !st.Local() && i < len(st.Operations); i++ {
 		t.changed.NoteWork(st.Operations[i].Took.Rows)

@@ -329,16 +329,6 @@ func (p *Plan) Replanning(cat *catalog.Catalog) Circumstances {
 	return under
 }
 
-// AsRun returns the plan for DDL that has run, and has to do the same when it is planned again.
-func (p *Plan) AsRun() *Plan {
-	if p.Ran != nil {
-		return p
-	}
-	next := *p
-	next.Ran = p
-	return &next
-}
-
 // UnderWay returns the plan for a statement that has found its children and partitions.
 func (p *Plan) UnderWay() *Plan {
 	next := *p
