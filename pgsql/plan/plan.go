@@ -118,6 +118,16 @@ type Basis struct {
 	role        uint32
 }
 
+// Named returns the OIDs of the relations and types that it names, in the order in which they were looked up. Some may come several times.
+func (b *Basis) Named() (oids []uint32) {
+	for _, n := range b.names {
+		if n.OID != 0 {
+			oids = append(oids, n.OID)
+		}
+	}
+	return oids
+}
+
 // Path is the search path by which its names were looked up.
 func (b *Basis) Path() []string { return b.path }
 

@@ -59,7 +59,7 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 	for _, oid := range st.Changes {
 		l.ofNewParents(l.cat.RelationByOID(oid), st.NewCatalog.RelationByOID(oid))
 	}
-	for _, oid := range st.Changes {
+	for _, oid := range l.asNamed(st, st.Changes) {
 		if was := l.cat.RelationByOID(oid); was != nil && was.On() != 0 {
 			l.add(was.On(), d.mode)
 		} else if was != nil {
@@ -75,6 +75,27 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 	for i := 0; i < len(st.Rewrites) && !st.Temporary; i++ {
 		l.items = append(l.items, RewriteLock(st.Rewrites[i]))
 	}
+}
+
+// asNamed returns some relations, with those that a statement names in the order of its text. An index stands for its table. The other
+// relations keep their places.
+func (l *lockList) asNamed(st *plan.Statement, relations []uint32) []uint32 {
+	ranks := map[uint32]int{}
+	for rank, oid := range slices.Backward(st.Named()) {
+		if i := l.cat.Index(oid); i != nil {
+			oid = i.Table
+		}
+		ranks[oid] = rank + 1
+	}
+	named := slices.DeleteFunc(slices.Clone(relations), func(oid uint32) bool { return ranks[oid] == 0 })
+	slices.SortFunc(named, func(a, b uint32) int { return ranks[a] - ranks[b] })
+	relations = slices.Clone(relations)
+	for i, oid := range relations {
+		if ranks[oid] != 0 {
+			relations[i], named = named[0], named[1:]
+		}
+	}
+	return relations
 }
 
 // ofNewNames adds the locks of the names that DDL gives to relations. They come after all others.
@@ -127,10 +148,14 @@ func (l *lockList) ofViewQuery(st *plan.Statement, s *ast.ViewStmt) {
 		if view == nil || view.View == nil || view.Name != s.Rel.Name {
 			continue
 		}
+		var read []uint32
 		for _, d := range view.View.Depends {
 			if d.Relation != oid {
-				l.add(d.Relation, locks.AccessShare)
+				read = append(read, d.Relation)
 			}
+		}
+		for _, relation := range l.asNamed(st, read) {
+			l.add(relation, locks.AccessShare)
 		}
 	}
 }
@@ -169,7 +194,7 @@ func (l *lockList) ofReferring(r *catalog.Relation, m locks.Mode) {
 
 // droppedIndexes returns the indexes that a statement drops, by themselves or with their tables.
 func (l *lockList) droppedIndexes(st *plan.Statement) (dropped []*catalog.Index) {
-	for _, oid := range st.Changes {
+	for _, oid := range l.asNamed(st, st.Changes) {
 		for _, i := range cmp.Or(l.cat.RelationByOID(oid), &catalog.Relation{}).Indexes {
 			if st.NewCatalog.Index(i.OID) == nil {
 				dropped = append(dropped, i)

@@ -29,6 +29,7 @@ func (d *Planner) Truncate(s *ast.TruncateStmt) (*Change, []*catalog.Relation) {
 			d.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot truncate only a partitioned table").
 				WithHint("Do not specify the ONLY keyword, or use TRUNCATE ONLY on the partitions directly."))
 		}
+		d.names.Use(rel) // Tables are locked in the order of their first use.
 		all := tree.Entry{Relation: rel}
 		d.names.Descend(&all, rv.Only)
 		for _, table := range append([]*catalog.Relation{rel}, all.Family...) {
@@ -46,6 +47,7 @@ func (d *Planner) Truncate(s *ast.TruncateStmt) (*Change, []*catalog.Relation) {
 					WithHint("Truncate table \"%s\" at the same time, or use TRUNCATE ... CASCADE.", ref.Relation.Name))
 			}
 			d.names.Notice(pgerr.SuccessfulCompletion, "truncate cascades to table \"%s\"", ref.Relation.Name)
+			d.names.Use(ref.Relation)
 			rels = addRelation(rels, ref.Relation)
 		}
 	}
