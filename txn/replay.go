@@ -263,13 +263,14 @@ func (t *Transaction) replayError(st *script.Step, err error) error {
 	case !ok || e.Schema != sqlfsm.RawSchema:
 	case e.Code == pgerr.UniqueViolation && st.Plan.Upserts() && !st.Plan.Merges():
 		return script.Conflict(st)
-	case e.Code == pgerr.ForeignKeyViolation && t.oneSnapshot() && (e.Table == catalog.TablePhysical(st.Plan.Target) || reaches(st.Plan.MayWrite, e.Table)):
+	case e.Code == pgerr.ForeignKeyViolation && t.oneSnapshot() && (mayWrite(st, e.Table) || mayWrite(t.current, e.Table)):
 		return script.Conflict(st)
 	}
 	return t.translate(st.Plan, err)
 }
 
-// reaches tells whether a table, given by its physical name, is among some.
-func reaches(tables []uint32, physical string) bool {
-	return slices.ContainsFunc(tables, func(oid uint32) bool { return catalog.TablePhysical(oid) == physical })
+// mayWrite tells whether the statement of a step, or an action of a foreign key for it, may write to the table with a physical name. There may be no step.
+func mayWrite(st *script.Step, physical string) bool {
+	named := func(oid uint32) bool { return catalog.TablePhysical(oid) == physical }
+	return st != nil && (named(st.Plan.Target) || slices.ContainsFunc(st.Plan.MayWrite, named))
 }
