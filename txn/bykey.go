@@ -15,24 +15,25 @@ import (
 // reads the row anew if others have changed it, and runs once. Only a write that finds no row has no grant to go by. That write asks,
 // and looks again if its state was too old. It has computed nothing for a row by then.
 //
-// A write whose WHERE asks for more than the key also asks before it waits. Its row may have ceased to meet the condition before the
-// statement began, and PostgreSQL would not wait for that row.
+// A write also asks before it waits, if its WHERE has more than the key, or if the leader says that its row may have another key. The row may
+// have ceased to meet the condition before the statement began, and PostgreSQL would not wait for that row.
 
 // firstLook is what has happened to a write by key on a state that may be older than the statement.
 type firstLook struct {
-	state  raftlog.Index
-	found  bool        // it has found a row, and asked for its lock
-	row    locks.Key   // of that lock
-	grant  locks.Grant // of that lock
-	heir   bool        // it may inherit the row (handover.go)
-	unsure bool        // it must not wait for the row, and ends with errMustAsk instead
+	state raftlog.Index
+	found bool        // it has found a row, and asked for its lock
+	row   locks.Key   // of that lock
+	grant locks.Grant // of that lock
+	heir  bool        // it may inherit the row (handover.go)
+	asked bool        // its state is as new as the statement
 }
 
+// errMustAsk ends a write that would have to wait before it has asked.
 var errMustAsk = errors.New("the row is locked, and may not meet the condition any more")
 
 // changeByKey runs such a write at READ COMMITTED.
 func (t *Transaction) changeByKey(ctx context.Context, p *Portal) (raftlog.StatementResult, error) {
-	result, err := t.tryByKey(ctx, p, p.Plan.Conditional)
+	result, err := t.tryByKey(ctx, p, false)
 	if !errors.Is(err, errMustAsk) {
 		return result, err
 	}
@@ -43,12 +44,12 @@ func (t *Transaction) changeByKey(ctx context.Context, p *Portal) (raftlog.State
 	if err != nil {
 		return result, err
 	}
-	return t.tryByKey(ctx, p, false)
+	return t.tryByKey(ctx, p, true)
 }
 
-// tryByKey runs the write on the state that its portal has. unsure is for firstLook.
-func (t *Transaction) tryByKey(ctx context.Context, p *Portal, unsure bool) (raftlog.StatementResult, error) {
-	look, held := firstLook{state: t.viewOf(p).Index(), heir: !unsure && t.mayInherit(p.Plan), unsure: unsure}, len(t.locks.Items())
+// tryByKey runs the write on the state that its portal has. asked is for firstLook.
+func (t *Transaction) tryByKey(ctx context.Context, p *Portal, asked bool) (raftlog.StatementResult, error) {
+	look, held := firstLook{state: t.viewOf(p).Index(), heir: (asked || !p.Plan.Conditional) && t.mayInherit(p.Plan), asked: asked}, len(t.locks.Items())
 	p.byKey = &look
 	result, failure := t.runModify(ctx, p)
 	if p.byKey = nil; look.grant.Inherited != nil && t.hasWorkspace() {

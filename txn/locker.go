@@ -329,14 +329,14 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 			r.Items = rowlocks.Condensed(t.locks, k.locked, r.Items, t.locksRanges() && k.advances < rangeAdvancesMax)
 		}
 		r.Inherits = k.portal.byKey != nil && k.portal.byKey.heir && len(k.asked) == 1 && r.Items[0].Key.Scope == locks.OneRow && r.Items[0].Mode == locks.ForNoKeyUpdate
-		unsure := k.portal.byKey != nil && k.portal.byKey.unsure
-		if unsure {
+		unsure := k.portal.byKey != nil && !k.portal.byKey.asked
+		if unsure && p.Conditional {
 			r.Wait = locks.Fail
 		}
 		got, err := t.lockFound(k.ctx, &k.refusals, t.space.Index, r)
 		if g.Join(got); g.Moved && !p.Rival {
 			return false, errMoved()
-		} else if unsure && got.Outcome == locks.Busy {
+		} else if unsure && (got.Outcome == locks.Busy || got.Outcome == locks.Outdated && !got.Waited && !p.ByRowID) {
 			return false, errMustAsk
 		} else if err != nil {
 			return false, err
