@@ -92,6 +92,11 @@ func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.It
 	if err := c.lockBehindSnapshot(ctx, p.Plan, items); err != nil {
 		return err
 	}
+	if names == 0 {
+		if err := c.followNamesakes(ctx, p.Plan); err != nil {
+			return err
+		}
+	}
 	cat, err := c.Catalog(ctx)
 	if err == nil {
 		err = c.LookUp(ctx, cat, func(cat *catalog.Catalog) error { return c.Refresh(ctx, p, cat) })

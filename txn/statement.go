@@ -17,6 +17,7 @@ import (
 // runWrite runs a write in the workspace as it is, and makes it a part of the transaction.
 func (t *Transaction) runWrite(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
 	switch {
+	case p.Plan.DoesNothing(): // It leaves no step, so it is never planned again.
 	case p.Plan.AsStatement():
 		result, err = t.runStatement(ctx, p)
 	case p.Plan.Target == 0:

@@ -16,7 +16,7 @@ func (c *Client) Resurvey(ctx context.Context, p *Portal) error {
 		return nil
 	}
 	p.surveyed = true
-	if needsLog := !p.Plan.IsLocal() && len(p.Plan.Ops) > 0; needsLog || c.settings.ReadConsistency == settings.Linearizable {
+	if needsLog := !p.Plan.IsLocal() && !p.Plan.DoesNothing(); needsLog || c.settings.ReadConsistency == settings.Linearizable {
 		if err := c.reach(ctx, raftlog.OnlySchema); err != nil {
 			return err
 		}
@@ -52,4 +52,16 @@ func (t *Transaction) mayMissDDL(ctx context.Context, p *plans.Plan) bool {
 	}
 	there, err := t.planAgain(ctx, p, newest)
 	return err != nil || !slices.Equal(there.Skipped(), p.Skipped())
+}
+
+// followNamesakes comes after the locks of the names that DDL gives. A transaction with DDL of its own does not know yet if others have taken one.
+func (c *Client) followNamesakes(ctx context.Context, p *plans.Plan) error {
+	if c.Shares() || c.tx.comparesReads() {
+		return nil
+	}
+	newest, err := c.node.Catalogs.Newest(ctx)
+	if err != nil || !p.ClashesWith(newest, c.tx.script.Schema().Base) {
+		return err
+	}
+	return c.tx.followOthers(ctx)
 }

@@ -106,6 +106,9 @@ func (t *Transaction) write(ctx context.Context, p *Portal, hold func() Answer) 
 		}
 	}
 	if t.writeWay(p.Plan, waits) == writeStraight { // the text may have turned out too long
+		if p.Plan.DoesNothing() && len(t.held) == 0 {
+			return result, false, nil
+		}
 		t.hold(p, hold())
 		return result, true, nil
 	}

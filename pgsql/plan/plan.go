@@ -232,15 +232,7 @@ func Again(ran *Statement, in *catalog.Catalog, stmt ast.RawStmt, sql string, op
 	if s, ok := stmt.Stmt.(*ast.CreateFunctionStmt); ok && (s.Body != nil || s.Return != nil) { // The catalog keeps the names of such a body as they are written.
 		opt.Ran = nil
 	}
-	if ran.Kind != Schema || len(ran.Ops) > 0 {
-		return Plan(stmt, sql, opt)
-	}
-	a := newPlanner(sql, opt, analyze.Statement) // IF EXISTS or IF NOT EXISTS has skipped it.
-	return a.finished(func() *Statement {
-		st := a.authorizedChange(ddl.New(a.analyzer).Nothing())
-		st.Tag, st.Node = ran.Tag, ran.Node
-		return st
-	})
+	return Plan(stmt, sql, opt)
 }
 
 // Adopt plans what gives some relations in an old snapshot the definitions that they have in the catalog of opt.

@@ -1,8 +1,10 @@
 package plans
 
 import (
+	"slices"
 	"strings"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 )
@@ -38,4 +40,21 @@ func (p *Plan) Skipped() (messages []string) {
 		}
 	}
 	return messages
+}
+
+// DoesNothing tells whether DDL skips all its objects.
+func (p *Plan) DoesNothing() bool {
+	return p.Kind == plan.Schema && len(p.Ops) == 0 && p.Fill == nil && !p.IsLocal()
+}
+
+// ClashesWith tells whether DDL gives a relation a name that another one has got in the committed catalog after a version.
+func (p *Plan) ClashesWith(committed *catalog.Catalog, after uint64) bool {
+	return slices.ContainsFunc(p.Changes, func(oid uint32) bool {
+		r := p.NewCatalog.RelationByOID(oid)
+		if r == nil {
+			return false
+		}
+		other := committed.Relation(r.Schema, r.Name)
+		return other != nil && other.OID != oid && other.Version > after
+	})
 }
