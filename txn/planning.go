@@ -274,7 +274,7 @@ func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
 		if !older && (t.admitted == admitted || t.oneSnapshot() || !t.lacks(t.admitted, p.Plan)) {
 			return nil
 		}
-		if err := t.rebase(ctx); err != nil || p.Plan.Kind == plan.Schema && p.Plan.Version == uint64(t.space.Schema) {
+		if err := t.rebase(ctx); err != nil || p.Plan.Kind == plan.Schema && !p.Plan.Private && p.Plan.Version == uint64(t.space.Schema) {
 			return err
 		}
 	}
