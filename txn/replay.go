@@ -5,14 +5,17 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
@@ -158,11 +161,26 @@ func (r *replayer) run(ctx context.Context, st *script.Step) error {
 		return err
 	}
 	if st.Form == script.Rows && !st.Open { // others may have given a row children, or taken its parent
-		if err := t.space.CheckConstraints(func(constraint uint32) bool { return r.defers(st, constraint) }); err != nil {
+		if err := r.checkKeys(st); err != nil {
 			return t.replayError(st, err)
 		}
 	}
 	return r.operations(ctx, st, allOf(st.Sequences))
+}
+
+// checkKeys checks the foreign keys after a step. Of several that are violated it reports the oldest, which PostgreSQL comes to first.
+func (r *replayer) checkKeys(st *script.Step) (violation error) {
+	for oldest := uint32(math.MaxUint32); ; {
+		err := r.tx.space.CheckConstraints(func(constraint uint32) bool { return constraint >= oldest || r.defers(st, constraint) })
+		if pgerr.Code(err) != pgerr.ForeignKeyViolation {
+			return cmp.Or(err, violation)
+		}
+		key := rowlocks.ViolatedKey(pgerr.From(err))
+		if key >= oldest {
+			return violation
+		}
+		violation, oldest = err, key
+	}
 }
 
 // defers tells whether the check of a foreign key for the rows of a step is yet to come. Until then others may take their parents, or
@@ -263,10 +281,19 @@ func (t *Transaction) replayError(st *script.Step, err error) error {
 	case !ok || e.Schema != sqlfsm.RawSchema:
 	case e.Code == pgerr.UniqueViolation && st.Plan.Upserts() && !st.Plan.Merges():
 		return script.Conflict(st)
+	case e.Code == pgerr.ForeignKeyViolation && forbidsDelete(cmp.Or(t.current, st).Plan, e):
+		e.DataType = sqlfsm.RawReferenced
 	case e.Code == pgerr.ForeignKeyViolation && t.oneSnapshot() && (mayWrite(st, e.Table) || mayWrite(t.current, e.Table)):
 		return script.Conflict(st)
 	}
 	return t.translate(st.Plan, err)
+}
+
+// forbidsDelete tells whether a DELETE has violated a foreign key to its table that has no action.
+func forbidsDelete(p *plans.Plan, violation *pgerr.Error) bool {
+	_, deletes := p.Raw.Stmt.(*ast.DeleteStmt)
+	_, k := p.Catalog.ConstraintByOID(rowlocks.ViolatedKey(violation))
+	return deletes && k != nil && k.RefRelation == p.Target && (k.OnDelete == 'a' || k.OnDelete == 'r')
 }
 
 // mayWrite tells whether the statement of a step, or an action of a foreign key for it, may write to the table with a physical name. There may be no step.

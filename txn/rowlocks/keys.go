@@ -10,6 +10,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 )
@@ -298,6 +299,9 @@ func (s Scope) Parents(cat *catalog.Catalog, con *catalog.Constraint, keys [][]t
 	}
 	return distinct(items), s.Workspace.Err(err)
 }
+
+// ViolatedKey returns the OID of the foreign key that a raw error names.
+func ViolatedKey(violation *pgerr.Error) uint32 { return oidOf(violation.Constraint) }
 
 // oidOf returns the OID in the physical name of a table, an index or a foreign key, 0 for none.
 func oidOf(physical string) uint32 {
