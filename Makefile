@@ -101,6 +101,7 @@ integration: build ## real processes: clusters, upgrades, restores, schedules
 	$(MEMORY) go test -count=1 ./integration/generated
 
 integration-long: build ## drivers, psql, TLS, workloads, dumps, S3, the console, monitoring, the manual, hostile statements and three real programs
+	$(MEMORY) scripts/with-postgres.sh go test -count=1 -timeout 30m ./integration/isolation/random -themes testdata/more
 	go test -count=1 -timeout 30m $(addprefix ./integration/,$(filter-out backup,$(LONG_PACKAGES)))
 	go test -count=1 -timeout 30m ./integration/backup -skip '$(RESTORES)'
 	$(MEMORY) go test -count=1 ./integration/isolation/specs ./integration/hostile/states

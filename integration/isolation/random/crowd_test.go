@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
-	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -28,7 +27,6 @@ const (
 // TestCrowds has more sessions than a schedule send their statements without taking turns, so that they also meet while
 // a node is behind, and several wake at once. At READ COMMITTED none may be told to retry, nor wait for ever.
 func TestCrowds(t *testing.T) {
-	more, _ := filepath.Glob("testdata/crowds/*.txt")
 	eachTheme(t, func(t *testing.T, th *theme) {
 		t.Parallel()
 		synctest.Test(t, func(t *testing.T) {
@@ -49,7 +47,7 @@ func TestCrowds(t *testing.T) {
 				time.Sleep(gatesOpenAfter)
 			}
 		})
-	}, more...)
+	}, "crowds", "unordered")
 }
 
 // crowd returns the messages of each session.

@@ -9,7 +9,8 @@
 // they give the same answers and leave the same rows.
 //
 // Crowds of six sessions send such statements without taking turns. Nothing is compared then, but none may get 40001.
-// The themes in testdata/crowds are for them alone.
+// The themes in testdata/crowds are for them alone. Those in testdata/more run with -themes testdata/more, as in make check-long.
+// A theme in a sub-directory "unordered" shows the values of sequences, which belong to no serial order.
 //
 // A file of testdata is a theme. Its three paragraphs make the tables, show their rows at the end, and list what
 // sessions may do: one statement in a line, or several that belong together. In these $k is the key of a row, $o

@@ -77,7 +77,7 @@ func (g *generator) transaction(who int) []string {
 		return []string{message}
 	}
 	begin, end := "BEGIN", "COMMIT"
-	if g.IntN(4) == 0 {
+	if g.IntN(4) < *repeatable {
 		begin += " ISOLATION LEVEL REPEATABLE READ"
 	}
 	if g.IntN(8) == 0 {

@@ -21,6 +21,9 @@ import (
 var (
 	seeds = flag.Uint64("seeds", 30, "how many schedules of each theme to run")
 	from  = flag.Uint64("from", 1, "the first seed")
+
+	repeatable = flag.Int("repeatable", 1, "how many of four blocks are at REPEATABLE READ")
+	themes     = flag.String("themes", "testdata", "the directory of the themes")
 )
 
 const (
@@ -41,6 +44,7 @@ func TestRandomSchedules(t *testing.T) {
 		t.Fatal(err)
 	}
 	config.RuntimeParams["enable_seqscan"], config.RuntimeParams["enable_bitmapscan"] = "off", "off" // so rows are locked in the order of their keys
+	config.RuntimeParams["jit"] = "off"                                                              // A scan that is switched off costs so much that PostgreSQL would compile it.
 	var conns []*pgconn.PgConn
 	for range sessionsMax + 1 {
 		conns = append(conns, connect(t, config))
@@ -74,13 +78,19 @@ func TestRandomSchedules(t *testing.T) {
 			waits += strings.Count(want, "(waits)")
 		}
 		t.Logf("%d statements have waited", waits)
-	})
+	}, "unordered")
 }
 
-// eachTheme runs a subtest for each file of testdata, and for some more.
+// eachTheme runs a subtest for each theme, and for those in some sub-directories.
 func eachTheme(t *testing.T, test func(*testing.T, *theme), more ...string) {
-	files, _ := filepath.Glob("testdata/*.txt")
-	files = append(files, more...)
+	files, _ := filepath.Glob(*themes + "/*.txt")
+	if len(files) == 0 {
+		t.Fatalf("no themes in %s", *themes)
+	}
+	for _, dir := range more {
+		found, _ := filepath.Glob(filepath.Join(*themes, dir, "*.txt"))
+		files = append(files, found...)
+	}
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
 			text, err := os.ReadFile(file)
@@ -107,13 +117,20 @@ func onCluster(t *testing.T, th *theme, draw func(*theme, uint64) *schedule, lev
 		for seed := *from; seed < *from+*seeds; seed++ {
 			first := int(seed % sessionsMax) // which session is on the leader changes
 			p := &player{t: t, long: long, watcher: conns[sessionsMax], conns: slices.Concat(conns[first:sessionsMax], conns[:first])}
-			p.settle = func(*player) { time.Sleep(waitsAfter) }
+			p.settle = settleCluster
 			p.play(draw(th, seed))
 			played = append(played, p)
 			time.Sleep(gatesOpenAfter)
 		}
 	})
 	return played
+}
+
+// settleCluster returns as soon as all answers are there, so that the next statement may find its node behind.
+func settleCluster(p *player) {
+	for began := time.Now(); len(p.waiting()) > 0 && time.Since(began) < waitsAfter; {
+		time.Sleep(max(time.Since(began)/8, 20*time.Microsecond))
+	}
 }
 
 // settlePostgres takes a session to wait when it was blocked twice, a check for deadlocks apart, and is in no circle.
