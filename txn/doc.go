@@ -14,7 +14,7 @@
 // these rows (renew.go). Where keys have changed, it imports all rows that others have changed (advance.go). If that is cheaper,
 // the transaction is rebased instead: it puts its own row changes on the newest state (replay.go).
 // The query stays on the old state, and computes only the changed rows again. That is
-// PostgreSQL's READ COMMITTED (manual, 13.2.1). A transaction that keeps one snapshot stays on it, and fails if the rows have changed (validate.go).
+// PostgreSQL's READ COMMITTED (manual, 13.2.1). A transaction that keeps one snapshot stays on it, and fails if the rows have changed (validate.go, shadow.go).
 // The host fires the triggers and follows the foreign keys. It holds the changed rows back until they are many or a statement
 // could see them (unwritten.go). Then SQLite stores them in the workspace, and the transaction asks for the locks of their new keys
 // and of the rows that they refer to, in one message (writing.go). The rows of a simple COPY are stored in the same way.
