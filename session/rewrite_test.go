@@ -25,3 +25,18 @@ func TestDDLCommitsNoOtherValues(t *testing.T) {
 		must(t, block, "ROLLBACK")
 	}
 }
+
+// COMMIT sends a large partition whole, and would leave a small one to the DDL in the log.
+func TestNewColumnsNumberPartitionsOfAnySize(t *testing.T) {
+	t.Parallel()
+	nodes := sqltest.Start(t, 2).Nodes
+	conn := nodes[0].Connect()
+	must(t, conn, `SET polyreme.workspace_mem = '8MB'; CREATE SEQUENCE s; CREATE TABLE t (id int, filler text) PARTITION BY RANGE (id);
+		CREATE TABLE large PARTITION OF t FOR VALUES FROM (1) TO (5001); CREATE TABLE small PARTITION OF t DEFAULT; CREATE TABLE empty PARTITION OF t FOR VALUES FROM (0) TO (1);
+		INSERT INTO t SELECT g, repeat('x', 100) FROM generate_series(1, 5005) g`)
+	for _, definition := range []string{"serial", "int DEFAULT nextval('s')"} {
+		must(t, conn, "ALTER TABLE t ADD n "+definition)
+		sqltest.Expect(t, nodes[1].Connect(), "INSERT INTO t VALUES (0); SELECT count(*) - count(DISTINCT n) FROM t", "0")
+		must(t, conn, "DELETE FROM empty; ALTER TABLE t DROP n")
+	}
+}

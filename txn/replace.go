@@ -122,13 +122,14 @@ func (t *Transaction) worthSendingAhead(ctx context.Context) (a sentAhead, err e
 	if index := t.node.Store.AppliedIndex(); !t.node.Store.Stream().Captures {
 		a.slots = index
 	}
-	sizes := bulk.Sizes{Dirties: t.space.Dirties(), Large: t.largeBytes()}
+	sizes, numbered := bulk.Sizes{Dirties: t.space.Dirties(), Large: t.largeBytes()}, t.script.NumberedTables()
 	for _, name := range slices.Sorted(maps.Keys(weights)) {
 		oid, ofUser := sqlfsm.TableOID(name)
 		if !ofUser {
 			continue
 		}
 		table := bulk.Table{OID: oid, Changes: weights[name], Streamed: a.slots == 0 && lastChanged(t.script.Steps, oid) != nil}
+		table.Numbered = slices.Contains(numbered, oid) && cat.RelationByOID(oid) != nil
 		if table.Size, err = t.space.SizeOf(name); err == nil {
 			table.Postings, err = t.postings(cat.RelationByOID(oid), &table.Size)
 		}

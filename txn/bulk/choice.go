@@ -1,6 +1,8 @@
 package bulk
 
 import (
+	"slices"
+
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/script"
 )
@@ -14,6 +16,8 @@ type Table struct {
 	Postings int64
 	// Streamed tells that the change stream needs each row that has changed. A table that is replaced shows none.
 	Streamed bool
+	// Numbered tells that DDL has given its rows the values of a sequence.
+	Numbered bool
 }
 
 // Sizes are what a Choice goes by.
@@ -84,8 +88,30 @@ func Choose(s Sizes, patchable func(Choice) func(table uint32) bool) Choice {
 	if short(c.Whole) {
 		c.Whole = nil
 	}
+	c.keepTogether(s.Tables)
 	if scattered := c.Whole == nil && s.Dirties > pagesFactor*long; short(c.Patched) && !scattered {
 		c.Patched = nil
 	}
 	return c
+}
+
+// keepTogether has either all Numbered tables go whole, or none. In the log the DDL draws no values for a table that goes whole, so it would give
+// that table's values to the rows of the next one.
+func (c *Choice) keepTogether(tables []Table) {
+	var all []uint32
+	streamed := false
+	for _, t := range tables {
+		if t.Numbered {
+			all, streamed = append(all, t.OID), streamed || t.Streamed
+		}
+	}
+	numbered := func(oid uint32) bool { return slices.Contains(all, oid) }
+	if !slices.ContainsFunc(c.Whole, numbered) {
+		return
+	}
+	if c.Whole = slices.DeleteFunc(c.Whole, numbered); !streamed {
+		c.Whole, c.Patched = append(c.Whole, all...), slices.DeleteFunc(c.Patched, numbered)
+	} else if len(c.Whole) == 0 {
+		c.Whole = nil
+	}
 }

@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
 	"polyreme/raftlog"
+	"polyreme/service/sequence"
 )
 
 // Replaced is what a script has in the place of all that it did to the rows of some tables, whose content or changes have gone ahead
@@ -34,6 +36,9 @@ func (t *Script) Replace(r *Replaced, fixed func(table uint32) bool) {
 				st.Operations = nil
 			}
 		case Statement:
+			if slices.ContainsFunc(st.numbers(), replaced) { // The rows have their values, for which the entry might have no room.
+				st.Drawn = sequence.Drawn{}
+			}
 			ahead := Ahead{}
 			if st.Ahead != nil {
 				ahead = *st.Ahead
@@ -52,6 +57,16 @@ func (t *Script) Replace(r *Replaced, fixed func(table uint32) bool) {
 			}
 		}
 	}
+}
+
+// NumberedTables returns the tables whose rows DDL has given the values of a sequence.
+func (t *Script) NumberedTables() []uint32 { return t.gather((*Step).numbers) }
+
+func (st *Step) numbers() []uint32 {
+	if st.Form != Statement || !st.Plan.Effects.Has(effect.Draws) {
+		return nil
+	}
+	return st.Plan.Rewritten()
 }
 
 // FreeRows gives the space of the file back if Replace of some tables will leave nothing in it. The script cannot run until then.
