@@ -15,7 +15,7 @@ import (
 
 // notSerial matches the actions that may commit with answers which no serial order gives, because they show
 // what others have locked, catch 40001, or show a system catalog or the value of a sequence, and those that cannot be tried within a block.
-var notSerial = regexp.MustCompile(`SKIP LOCKED|NOWAIT|advisory|SAVEPOINT|CONCURRENTLY|try\(|pg_largeobject|to_regclass|nextval\('s'\)`)
+var notSerial = regexp.MustCompile(`SKIP LOCKED|NOWAIT|advisory|SAVEPOINT|COMMIT|ROLLBACK|CONCURRENTLY|try\(|pg_largeobject|to_regclass|nextval\('s'\)`)
 
 // TestRandomSerializable: whatever waits or is refused, the transactions that commit have had the answers, and leave
 // the rows, that PostgreSQL gives when it runs them one after the other in some order.
