@@ -173,7 +173,7 @@ func (h *functionHost) Room() int64 { return h.resultBytes() }
 
 // resultBytes is how much of the rows that a function gives or asks for stays in memory.
 func (s *Session) resultBytes() int64 {
-	return min(s.client.Settings().WorkBytes, s.client.Settings().WorkspaceBytes/2)
+	return s.client.Threshold(min(s.client.Settings().WorkBytes, s.client.Settings().WorkspaceBytes/2))
 }
 
 // Take implements plpgsql.Host.

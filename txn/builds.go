@@ -15,7 +15,9 @@ import (
 // What package bulk needs of a transaction
 
 // largeBytes is the size from which on tables count as large. A transaction with little memory has a lower one.
-func (t *Transaction) largeBytes() int64 { return min(1<<20, t.settings.WorkspaceBytes/256) }
+func (t *Transaction) largeBytes() int64 {
+	return t.Threshold(min(1<<20, t.settings.WorkspaceBytes/256))
+}
 
 func (t *Transaction) sender() bulk.Sender {
 	return bulk.Sender{Log: buildLog{t}, PieceBytes: t.largeBytes()}

@@ -77,6 +77,7 @@ type Node struct {
 	LockWaits  *cumulative.Histogram
 	Replayed   *atomic.Uint64 // cumulative.Traffic.Replayed
 	Inherited  *atomic.Uint64 // cumulative.Traffic.Inherited
+	Probes     Probes
 }
 
 // Host is the session of a client, as its transactions see it.

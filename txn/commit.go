@@ -66,7 +66,10 @@ func (t *Transaction) beforeCommit(ctx context.Context) (err error) {
 }
 
 // commitScript commits a transaction whose client has been shown the results of all statements.
-func (t *Transaction) commitScript(ctx context.Context) error {
+func (t *Transaction) commitScript(ctx context.Context) error { return t.inspected(ctx, t.logScript) }
+
+// logScript has the log take the script.
+func (t *Transaction) logScript(ctx context.Context) error {
 	t.validation.shadow.drop() // The log validates the script now.
 	t.duties.due = true
 	defer func() { t.duties.due = false }() // Held writes may run once more.

@@ -67,7 +67,7 @@ func (t *Transaction) proposeUnderLocks(ctx context.Context) (result raftlog.Res
 		}
 		if len(t.held) > 0 && e.SizeMax() > raftlog.EntryBytesMax { // statements cannot be split, but the rows that they change can
 			result = raftlog.Result{Status: raftlog.TooCostly}
-		} else if result, err = t.propose(ctx, e); err != nil {
+		} else if result, err = t.propose(t.proposingContext(ctx), e); err != nil {
 			return result, err
 		}
 		if result.Status != raftlog.Applied {

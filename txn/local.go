@@ -73,7 +73,7 @@ func (c *Client) followLocal(ctx context.Context, p *Portal) error {
 // attachLocal gives the workspace the session's local tables. It makes their file if there is none.
 func (t *Transaction) attachLocal() error {
 	if t.locals.pages == nil {
-		t.locals.pages = t.ownSpace().NewPages(sqlite.PageSize, t.settings.TempBufferBytes)
+		t.locals.pages = t.ownSpace().NewPages(sqlite.PageSize, t.Threshold(t.settings.TempBufferBytes))
 	}
 	err := t.space.AttachLocal(t.locals.pages)
 	if err != nil {

@@ -82,7 +82,7 @@ func (t *Transaction) DeferOnce(k *catalog.Constraint, do func(context.Context) 
 func (t *Transaction) newDuty(k *catalog.Constraint, fulfil Fulfil) (number int) {
 	d := &t.duties
 	if d.events == nil {
-		d.numbers, d.events = map[Duty]int{}, t.Space().NewSpool(t.settings.WorkBytes)
+		d.numbers, d.events = map[Duty]int{}, t.Space().NewSpool(t.Threshold(t.settings.WorkBytes))
 		t.files = append(t.files, d.events)
 	}
 	d.list = append(d.list, duty{k, fulfil})

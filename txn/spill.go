@@ -21,14 +21,15 @@ func (c *Client) Space() *spill.Space {
 	if s.Dir == "" {
 		*s = *c.node.Store.NewSpace()
 	}
-	s.SortBytes, s.HashBytes, s.LimitBytes = m.WorkBytes, int64(float64(m.WorkBytes)*m.HashFactor), m.TempFileBytes
+	work := c.Threshold(m.WorkBytes)
+	s.SortBytes, s.HashBytes, s.LimitBytes = work, int64(float64(work)*m.HashFactor), m.TempFileBytes
 	return s
 }
 
 // maintenanceSpace is Space for DDL.
 func (c *Client) maintenanceSpace() *spill.Space {
 	s := c.Space()
-	s.SortBytes = c.settings.MaintenanceBytes
+	s.SortBytes = c.Threshold(c.settings.MaintenanceBytes)
 	return s
 }
 
@@ -86,9 +87,9 @@ func (c *Client) unlist(op *raftlog.Operation, do func(*raftlog.Operation) error
 
 // The shares of polyreme.workspace_mem: for changed pages, for the steps of the script, and for the encoded rows of the
 // statement that runs, which take some times as much while they become operations.
-func (c *Client) pagesBytes() int64 { return c.settings.WorkspaceBytes / 3 }
-func (c *Client) stepsBytes() int64 { return c.settings.WorkspaceBytes / 8 }
-func (c *Client) rowsBytes() int64  { return c.settings.WorkspaceBytes / 64 }
+func (c *Client) pagesBytes() int64 { return c.Threshold(c.settings.WorkspaceBytes / 3) }
+func (c *Client) stepsBytes() int64 { return c.Threshold(c.settings.WorkspaceBytes / 8) }
+func (c *Client) rowsBytes() int64  { return c.Threshold(c.settings.WorkspaceBytes / 64) }
 
 // spillsAtOnce tells whether the changes of a step had better go to the file right away: they are many, and so were earlier ones.
 func (t *Transaction) spillsAtOnce(changes sqlfsm.Changes) bool {

@@ -88,6 +88,7 @@ type Transaction struct {
 	listens       []notify.Change        // LISTEN and UNLISTEN, for its end
 	advisoryLocks []raftlog.AdvisoryLock // that it asked for, in order
 	committed     raftlog.Index          // where the log has it, 0 until then
+	inspection    Inspection             // of its COMMIT, in tests; else nil
 }
 
 // Begin starts a transaction.

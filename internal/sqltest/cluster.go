@@ -2,6 +2,7 @@ package sqltest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,9 +39,10 @@ const (
 type Cluster struct {
 	Nodes []*Node
 
-	t   testing.TB
-	net *memnet.Network
-	log log
+	t       testing.TB
+	options Options
+	net     *memnet.Network
+	log     log
 }
 
 // Node is what a node is above the log: its database, locks, sessions and SQL port.
@@ -57,16 +59,35 @@ type Node struct {
 	entries  chan logged // to be applied; of the first node none
 }
 
+// Options say how a cluster differs from the usual one.
+type Options struct {
+	// Version is the version of the log beyond which the cluster has not been upgraded. 0 is the newest.
+	Version raftlog.Version
+	// Cramped gives statements and transactions so little memory that they take the ways for large data at about ten rows.
+	Cramped bool
+	// Unchecked leaves out the comparison at each COMMIT (package commitcheck), which reads all rows of the written tables.
+	// It is for tests that count or time the work of a node.
+	Unchecked bool
+	// Clients is how many clients a node keeps connections to SQLite for. 0 is the default.
+	Clients int
+}
+
 // Start starts n nodes with empty databases, which end with the test. The first leads.
 func Start(t testing.TB, n int) *Cluster {
 	t.Helper()
-	return StartAt(t, n, raftlog.Newest)
+	return StartWith(t, n, Options{})
 }
 
 // StartAt is Start for a cluster that has not been upgraded beyond a version of the log.
 func StartAt(t testing.TB, n int, version raftlog.Version) *Cluster {
 	t.Helper()
-	c := &Cluster{t: t, net: memnet.New(), log: newLog()}
+	return StartWith(t, n, Options{Version: version})
+}
+
+// StartWith is Start with options.
+func StartWith(t testing.TB, n int, options Options) *Cluster {
+	t.Helper()
+	c := &Cluster{t: t, options: options, net: memnet.New(), log: newLog()}
 	for i := range n {
 		node := &Node{cluster: c, Name: fmt.Sprintf("n%d", i+1), entries: make(chan logged, behindMax), proposer: proposer{sessions: map[uint32]uint64{}}}
 		if err := node.openStore(newDir(t)); err != nil {
@@ -74,7 +95,7 @@ func StartAt(t testing.TB, n int, version raftlog.Version) *Cluster {
 		}
 		c.Nodes = append(c.Nodes, node)
 	}
-	if err := c.log.begin(c.Nodes, version); err != nil {
+	if err := c.log.begin(c.Nodes, cmp.Or(options.Version, raftlog.Newest)); err != nil {
 		t.Fatal(err)
 	}
 	for _, node := range c.Nodes {
@@ -96,7 +117,7 @@ func (n *Node) openStore(dir string) error {
 		return sqlfsm.Config{
 			Dir: dir, OnFatal: func(err error) { n.cluster.t.Errorf("node %s stopped: %v", n.Name, err) },
 			Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load,
-			WriterStatements: statements, Forgetful: forgetful,
+			WriterStatements: statements, Forgetful: forgetful, Readers: n.cluster.options.Clients,
 		}
 	})
 	if err != nil {
@@ -116,7 +137,7 @@ func (n *Node) openStore(dir string) error {
 func (n *Node) serve() error {
 	t := n.cluster.t
 	n.Sessions = session.NewManager(session.Config{
-		Databases: database.Open(database.Config{Cluster: n, Machine: n.Store, Logger: logger(n.Name)}),
+		Databases: database.Open(database.Config{Cluster: n, Machine: n.Store, Logger: logger(n.Name), Probes: n.cluster.probes}),
 		Gate:      &login.Gate{Default: login.TrustAll, Secret: n.ID, Providers: provider.Providers{Dial: dialNobody}, Logger: logger(n.Name)}, Nodes: n.cluster.status, Release: "test",
 		Dial: n.cluster.net.Host(n.Name).Dial,
 	})

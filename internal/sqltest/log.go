@@ -125,10 +125,12 @@ func (n *Node) Propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, r
 	n.cluster.ServeNotice(e)
 	n.proposer.sequence++
 	e.Request = raftlog.RequestID{Session: n.proposer.sessions[e.Database], Sequence: n.proposer.sequence}
+	applied := aroundEntry(ctx)
 	result, err := l.append(e)
 	if err != nil {
 		n.cluster.t.Error(err)
 	}
+	applied(result)
 	return result, raftlog.Index(l.index), err
 }
 

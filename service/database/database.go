@@ -62,6 +62,9 @@ func start(c *Registry, f *databases.File) *Database {
 		Xacts:    xactid.New(xactid.Config{Node: log.ID(), Log: log, Store: f.Store, Now: time.Now, Ask: log.askXact, Urge: log.urgeXacts, Logger: c.Logger}),
 		Advisory: advisorylock.New(advisorylock.Config{Node: log.ID(), Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Logger: c.Logger}),
 	}
+	if c.Probes != nil {
+		d.Probes = c.Probes(f.Database)
+	}
 	d.AwaitFollowers = (&followers{cluster: c.Cluster, absent: map[string]time.Time{}}).await
 	d.Graft = func(ctx context.Context, p sqlfsm.Patch, index raftlog.Index) {
 		d.graftEverywhere(ctx, log, graftCall{p, index})

@@ -15,6 +15,7 @@ import (
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/databases"
 	"polyreme/sqlfsm/replay"
+	"polyreme/txn"
 )
 
 // Config is what databases are made of.
@@ -26,6 +27,8 @@ type Config struct {
 	Name      string                // of the node, for messages
 	Disk      func() diskspace.Disk // measures its disk; nil where that has no limit
 	ReadOnly  func() bool           // tells that the cluster takes no writes, so that background work rests; nil for never
+	// Probes, unless it is nil, gives those of the transactions in a database. Only tests have any.
+	Probes func(database uint32) txn.Probes
 }
 
 // Registry has those of a node. Its methods may be called from any goroutine.

@@ -209,7 +209,7 @@ func (r *run) assertAll(a *assertion) error {
 	var bytes int64
 	return a.events.each(func(i int, e event) error {
 		some, bytes = append(some, e), bytes+types.Footprint(e.frame)
-		if i < a.events.length-1 && bytes <= r.tx.Settings().WorkspaceBytes/togetherShare {
+		if i < a.events.length-1 && bytes <= r.togetherBytes() {
 			return nil
 		}
 		defer func() { some, bytes = nil, 0 }()

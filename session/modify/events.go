@@ -110,7 +110,7 @@ func (r *run) followRound(round *list) error {
 		return r.followKeys(group)
 	}
 	err := round.each(func(_ int, e event) error {
-		if len(group) > 0 && (group[0].RowChange != e.RowChange || e.frame == nil || len(group) == groupMax || bytes > r.tx.Settings().WorkspaceBytes/togetherShare) {
+		if len(group) > 0 && (group[0].RowChange != e.RowChange || e.frame == nil || len(group) == groupMax || bytes > r.togetherBytes()) {
 			if err := followGroup(); err != nil {
 				return err
 			}

@@ -90,7 +90,7 @@ const listShare = 8
 
 // newRowList returns a list whose value queries can read.
 func (r *run) newRowList() *builtin.RowSpool {
-	list := builtin.NewRowSpool(r.tx.Space(), r.tx.Settings().WorkspaceBytes/listShare)
+	list := builtin.NewRowSpool(r.tx.Space(), r.tx.Threshold(r.tx.Settings().WorkspaceBytes/listShare))
 	r.files = append(r.files, list)
 	return list
 }

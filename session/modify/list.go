@@ -30,7 +30,7 @@ const listReadAhead = 64 << 10
 
 // add appends an event to a list. Its frame must not change any more.
 func (r *run) add(l *list, e event) error {
-	if l.length++; l.rest == nil && l.bytes < r.tx.Settings().WorkBytes {
+	if l.length++; l.rest == nil && l.bytes < r.tx.Threshold(r.tx.Settings().WorkBytes) {
 		l.first, l.bytes = append(l.first, e), l.bytes+types.Footprint(e.frame)
 		return nil
 	}

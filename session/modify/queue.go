@@ -34,6 +34,11 @@ const (
 	manyRows = 16
 )
 
+// togetherBytes is how much memory rows take before they are written.
+func (r *run) togetherBytes() int64 {
+	return r.tx.Threshold(r.tx.Settings().WorkspaceBytes / togetherShare)
+}
+
 // hold adds a row to the queue.
 func (r *run) hold(e event) error {
 	if n := len(r.waiting); n == 0 || r.waiting[n-1].RowChange != e.RowChange {
@@ -41,7 +46,7 @@ func (r *run) hold(e event) error {
 	}
 	e.order = len(r.waiting)
 	r.waiting, r.bytes = append(r.waiting, e), r.bytes+types.Footprint(e.frame)
-	if r.bytes > r.tx.Settings().WorkspaceBytes/togetherShare || e.Upsert != plan.NoPart && len(r.waiting) >= upsertsMax {
+	if r.bytes > r.togetherBytes() || e.Upsert != plan.NoPart && len(r.waiting) >= upsertsMax {
 		r.continues = true
 		defer func() { r.continues = false }()
 		return r.flush()

@@ -1,0 +1,210 @@
+// Package commitcheck finds a COMMIT that stores something else than its transaction saw. Replicas that agree do not show such a
+// fault, since all apply the same entry.
+//
+// Read takes the rows of the written tables as the session sees them when COMMIT begins. Compare takes the same tables from the
+// state that the entry has made. The two must have the same rows with the same versions, in any order and under any rowids. Only
+// the rows that others have changed since the state of the transaction are left out, unless the transaction has written them
+// afterwards. Where the node does not know which rows these are, only the rows with the transaction's own version are compared.
+//
+// Compare also checks each index of these tables against its table.
+package commitcheck
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/types"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn"
+)
+
+// Seen is what a transaction saw of the tables that it may have changed.
+type Seen struct {
+	state   raftlog.Index
+	lagging []uint32
+	version int64
+	catalog *catalog.Catalog
+	tables  []table
+}
+
+// table has the rows of a relation, and the query that has given them.
+type table struct {
+	*catalog.Relation
+	query string
+	rows  []row
+}
+
+// row is a row of a table or of an inverted index.
+type row struct {
+	id      int64
+	version int64
+	values  string // encoded, without the id
+}
+
+// Read takes the rows of a view.
+func Read(v txn.View) (*Seen, error) {
+	s := &Seen{state: v.State, lagging: slices.Clone(v.Lagging), version: v.Version, catalog: v.Catalog}
+	for _, r := range v.Tables {
+		query, err := queryOf(v.Conn, r)
+		if err != nil {
+			return nil, fmt.Errorf("the session cannot read table %s: %w", r.Name, err)
+		}
+		rows, err := readRows(v.Conn, query)
+		if err != nil {
+			return nil, fmt.Errorf("the session cannot read table %s: %w", r.Name, err)
+		}
+		s.tables = append(s.tables, table{r, query, rows})
+	}
+	return s, nil
+}
+
+// rowNumber is the column in which a table without an integer primary key has its rowids.
+const rowNumber = "rid"
+
+// queryOf returns a query for the rowid, the version and all stored values of each row, those of hidden columns too.
+func queryOf(conn *sqlite.Conn, r *catalog.Relation) (string, error) {
+	layout, err := conn.Layout(r.Physical)
+	if err != nil {
+		return "", err
+	}
+	columns := []string{"rowid", "0"}
+	for _, name := range layout.Columns {
+		if name == catalog.VersionColumn {
+			columns[1] = name
+		} else if name != rowNumber {
+			columns = append(columns, name)
+		}
+	}
+	return "SELECT " + strings.Join(columns, ", ") + " FROM " + r.Physical, nil
+}
+
+// readRows runs a query whose first two columns are the id and the version of a row.
+func readRows(conn *sqlite.Conn, query string) (rows []row, err error) {
+	stmt, err := conn.Prepare(query)
+	if err != nil {
+		return nil, err
+	}
+	defer stmt.Release()
+	var encoded []byte
+	for {
+		if more, err := stmt.Step(); err != nil || !more {
+			return rows, err
+		}
+		encoded = encoded[:0]
+		for i := 1; i < stmt.ColumnCount(); i++ {
+			encoded = raftlog.AppendValue(encoded, stmt.Column(i))
+		}
+		rows = append(rows, row{id: stmt.ColumnInt64(0), version: stmt.ColumnInt64(1), values: string(encoded)})
+	}
+}
+
+// Others is what other transactions have changed between the state that a transaction saw and its entry.
+type Others struct {
+	rows     map[sqlfsm.RowID]bool
+	unlisted []uint32 // the tables of which any row may have changed
+}
+
+// Others is to be called just before a store applies the entry.
+func (s *Seen) Others(store *sqlfsm.Store) Others {
+	delta, known := store.ChangedRows(s.state, func(uint32) int { return math.MaxInt })
+	o := Others{rows: map[sqlfsm.RowID]bool{}, unlisted: slices.Concat(s.lagging, delta.Unlisted)}
+	for _, id := range delta.Rows {
+		o.rows[id] = true
+	}
+	for _, t := range s.tables {
+		if !known && store.Changed([]uint32{t.OID}, s.state) {
+			o.unlisted = append(o.unlisted, t.OID)
+		}
+	}
+	return o
+}
+
+// Compare is to be called just after the store has applied the entry. It describes the first difference.
+func (s *Seen) Compare(store *sqlfsm.Store, others Others) error {
+	if len(s.tables) == 0 {
+		return nil
+	}
+	// The leases of readers are counted, and the clients may have all of them. Those of workspaces are not.
+	stored, err := store.Workspace(context.Background(), sqlfsm.WorkspaceConfig{})
+	if err != nil {
+		return err
+	}
+	defer stored.Close()
+	indexes := newIndexChecker(stored, s.catalog)
+	for _, t := range s.tables {
+		rows, err := readRows(stored.Conn, t.query)
+		if err != nil {
+			return fmt.Errorf("table %s is not stored as the session saw it: %w", t.Name, err)
+		}
+		unlisted := slices.Contains(others.unlisted, t.OID)
+		uncertain := func(r row) bool {
+			return r.version != s.version && (unlisted || others.rows[sqlfsm.RowID{Relation: t.OID, Row: r.id}])
+		}
+		seen := slices.DeleteFunc(slices.Clone(t.rows), uncertain)
+		if lost, added := differ(seen, slices.DeleteFunc(rows, uncertain)); lost != "" || added != "" {
+			return fmt.Errorf("table %s is not stored as the session saw it\nonly seen: %s\nonly stored: %s", t.Name, cmp.Or(lost, "none"), cmp.Or(added, "none"))
+		}
+		if err := indexes.check(t.Relation); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// differ describes the rows that only one of two lists has. A row counts as often as it occurs.
+func differ(a, b []row) (onlyA, onlyB string) {
+	surplus := make(map[string]int, len(a))
+	for _, r := range a {
+		surplus[r.values]++
+	}
+	for _, r := range b {
+		surplus[r.values]--
+	}
+	maps.DeleteFunc(surplus, func(_ string, n int) bool { return n == 0 })
+	var first, second []string
+	for _, values := range slices.Sorted(maps.Keys(surplus)) {
+		n := surplus[values]
+		first, second = append(first, slices.Repeat([]string{values}, max(n, 0))...), append(second, slices.Repeat([]string{values}, max(-n, 0))...)
+	}
+	return describe(first), describe(second)
+}
+
+// describe shows the first of some encoded rows, and their number. It returns "" for none.
+func describe(rows []string) string {
+	const shownMax = 3
+	if len(rows) == 0 {
+		return ""
+	}
+	text := strconv.Itoa(len(rows)) + " rows:"
+	for _, encoded := range rows[:min(len(rows), shownMax)] {
+		var fields []string
+		var err error
+		for rest, v := []byte(encoded), make([]types.Value, 1); len(rest) > 0 && err == nil; {
+			rest, err = raftlog.DecodeValues(rest, v)
+			fields = append(fields, show(v[0]))
+		}
+		text += " (" + strings.Join(fields[1:], ", ") + ") of version " + fields[0] + ";"
+	}
+	return text
+}
+
+func show(v types.Value) string {
+	switch {
+	case v.IsNull():
+		return "NULL"
+	case v.Kind == types.Int:
+		return fmt.Sprint(v.Int64())
+	case v.Kind == types.Float:
+		return fmt.Sprint(v.Float64())
+	}
+	return fmt.Sprintf("%.40q", v.Bytes)
+}
