@@ -16,5 +16,5 @@ install -m 755 "$program" "$prefix/bin/polyreme"
 doc=$prefix/share/doc/polyreme source=$(dirname "$0")/..
 mkdir -p "$doc"
 rm -rf "$doc"/{docs,deploy}
-cp -R "$source"/{README.md,ARCHITECTURE.md,CONTRIBUTING.md,CHANGELOG.md,LICENSE,docs,deploy} "$doc"
+cp -R "$source"/{README.md,ARCHITECTURE.md,CONTRIBUTING.md,CHANGELOG.md,SECURITY.md,LICENSE,docs,deploy} "$doc"
 chmod -R a+rX "$doc"
