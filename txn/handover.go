@@ -192,8 +192,10 @@ func (t *Transaction) updateAgain(ctx context.Context, at int) error {
 	result, err := t.runModify(ctx, p)
 	if dependsOnData(err) || err == nil && result.Changed != 1 {
 		return script.Conflict(nil)
+	} else if err != nil {
+		return err
 	}
-	return err
+	return t.inspectAgain(ctx)
 }
 
 // offers returns the raftlog.Entry.Notice that offers the hot rows of the transaction, or nil.

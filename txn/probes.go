@@ -54,6 +54,24 @@ func (t *Transaction) inspected(ctx context.Context, commit func(context.Context
 	if t.node.Probes.Inspect == nil || !t.hasWorkspace() || t.isPrepared() {
 		return commit(ctx)
 	}
+	if err := t.inspect(ctx); err != nil {
+		return err
+	}
+	err := commit(ctx)
+	t.inspection.Ended(err == nil)
+	t.inspection = nil
+	return err
+}
+
+// inspectAgain follows an UPDATE that COMMIT has run again. Its client was shown no values of the first run (handover.go).
+func (t *Transaction) inspectAgain(ctx context.Context) error {
+	if t.inspection == nil {
+		return nil
+	}
+	return t.inspect(ctx)
+}
+
+func (t *Transaction) inspect(ctx context.Context) error {
 	cat, err := t.Catalog(ctx)
 	if err != nil {
 		return err
@@ -61,10 +79,7 @@ func (t *Transaction) inspected(ctx context.Context, commit func(context.Context
 	t.inspection = t.node.Probes.Inspect(View{
 		Conn: t.space.Conn, Catalog: cat, Tables: t.writable(cat), State: t.space.Index, Lagging: t.space.Lagging, Version: t.RowVersion(),
 	})
-	err = commit(ctx)
-	t.inspection.Ended(err == nil)
-	t.inspection = nil
-	return err
+	return nil
 }
 
 // writable returns the tables of a View. It goes by the locks as well as by the script, since the script is what an inspection doubts.
