@@ -25,7 +25,13 @@ func (st *Step) Local() bool {
 	if st.Form == Statement {
 		return st.Plan.IsLocal()
 	}
-	return st.Sets != nil || len(st.Tables) > 0 && st.Catalog.RelationByOID(st.Tables[0]).IsLocal()
+	tables := st.Tables
+	if st.Form == Check {
+		tables = tables[:min(len(tables), 1)]
+	}
+	// No step changes both kinds of tables. If one did, the log would get it and refuse it, and nothing would be lost unnoticed.
+	replicated := func(oid uint32) bool { return !st.Catalog.RelationByOID(oid).IsLocal() }
+	return st.Sets != nil || len(tables) > 0 && !slices.ContainsFunc(tables, replicated)
 }
 
 // ChangesLocal tells whether a step changes local tables.
@@ -57,7 +63,7 @@ func (t *Script) ForLog() *Script {
 
 // mayShareTables tells whether two steps can be one as far as local tables go: the log gets all operations of a step, or none.
 func (st *Step) mayShareTables(other *Step) bool {
-	return st.Plan.NamesLocal == other.Plan.NamesLocal && (!st.Plan.NamesLocal || st.writesLocal() == other.writesLocal())
+	return st.Plan.NamesLocal == other.Plan.NamesLocal && st.writesLocal() == other.writesLocal()
 }
 
 func (st *Step) writesLocal() bool {
