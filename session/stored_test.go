@@ -1,11 +1,13 @@
 package session_test
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 	"testing/synctest"
 
 	"polyreme/internal/sqltest"
+	"polyreme/locks"
 )
 
 // Rows for a permanent table that follow rows for a temporary one are committed, also once the block's changes have gone to a file.
@@ -28,4 +30,28 @@ func TestRowsBehindTemporaryRowsAreStored(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A statement locks the parents that were committed after it began, however many they are.
+func TestManyNewParentsAreLocked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := sqltest.Start(t, 1)
+		writer, other := c.Nodes[0].Connect(), c.Nodes[0].Connect()
+		last := strconv.Itoa(locks.RowsMax + 100)
+		sqltest.Expect(t, other, "CREATE TABLE parent (name text PRIMARY KEY); CREATE TABLE child (name text REFERENCES parent)", "")
+		sqltest.Expect(t, other, "SELECT pg_advisory_lock(1)", "")
+		sqltest.Expect(t, writer, "BEGIN", "")
+		inserted := sqltest.Later(t, writer, "INSERT INTO child SELECT 'p' || n FROM generate_series(1, "+last+") n WHERE n > 1 OR pg_advisory_xact_lock(n) IS NOT NULL")
+		sqltest.Expect(t, other, "INSERT INTO parent SELECT 'p' || n FROM generate_series(1, "+last+") n", "")
+		sqltest.Expect(t, other, "SELECT pg_advisory_unlock(1)", "t")
+		if got := <-inserted; got != "" {
+			t.Fatalf("the children: %s", got)
+		}
+		deleted := sqltest.Later(t, other, "DELETE FROM parent WHERE name = 'p"+last+"'")
+		sqltest.Expect(t, writer, "COMMIT", "")
+		if got := <-deleted; got != "ERROR 23503" {
+			t.Errorf("the deletion of the last parent: %q", got)
+		}
+		sqltest.Expect(t, other, "SELECT count(*) FROM child WHERE name NOT IN (TABLE parent)", "0")
+	})
 }

@@ -17,10 +17,10 @@ import (
 // a lock names a rowid. The check of the foreign key may still find that parent, in a newer state. So the statement locks such parents
 // at its end. The parents of a deferred key are locked when that key is checked (deferredkeys.go).
 
-// noteMissed keeps the foreign keys for which a write has found no parent, up to locks.RowsMax of them. The log checks the others.
+// noteMissed keeps the foreign keys for which a write has found no parent. The entry of a large transaction checks no foreign key, so none may be left out.
 func (t *Transaction) noteMissed(missed []rowlocks.Reference) {
-	if !t.oneSnapshot() {
-		t.missed = append(t.missed, missed[:min(len(missed), locks.RowsMax-len(t.missed))]...)
+	for i := 0; !t.oneSnapshot() && i < len(missed); i++ {
+		t.missed.Add(missed[i])
 	}
 }
 

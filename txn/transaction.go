@@ -51,12 +51,12 @@ type Transaction struct {
 	changed     overlay.Changes // the rows of the script
 	localRows   int64           // how many rows of local tables the script has changed, or had before a ROLLBACK TO
 	savepoints  []savepoint
-	held        []heldWrite          // the last steps of the script, which have not run yet
-	current     *script.Step         // that runs now, or nil
-	replaying   bool                 // it has run before
-	unwritten   []*Unwritten         // of the statements that run, the outermost first
-	writes      int                  // counts its statements that have changed rows
-	missed      []rowlocks.Reference // of the statements that run (parents.go)
+	held        []heldWrite         // the last steps of the script, which have not run yet
+	current     *script.Step        // that runs now, or nil
+	replaying   bool                // it has run before
+	unwritten   []*Unwritten        // of the statements that run, the outermost first
+	writes      int                 // counts its statements that have changed rows
+	missed      rowlocks.References // of the statements that run (parents.go)
 	sequences   ownSequences
 	constraints constraints
 	duties      duties

@@ -257,11 +257,11 @@ func (f *Finder) parent(k *foreignKey, row []types.Value) (err error) {
 		}
 		missed = missed && !found
 	}
-	if missed && len(f.Missed) < locks.RowsMax {
+	if missed {
 		for i := range values {
 			values[i] = values[i].Clone()
 		}
-		f.Missed = append(f.Missed, Reference{k.constraint.OID, values})
+		f.Missed.Add(Reference{k.constraint.OID, values})
 	}
 	return nil
 }
@@ -269,7 +269,21 @@ func (f *Finder) parent(k *foreignKey, row []types.Value) (err error) {
 // Reference is the value of a foreign key.
 type Reference struct {
 	Constraint uint32
-	Key        []types.Value
+	Key        []types.Value // nil stands for all values
+}
+
+// References are values of foreign keys whose parents are yet to be locked.
+type References []Reference
+
+// Add appends a value. Beyond locks.RowsMax of them, it appends the Reference that stands for all values of its foreign key.
+func (list *References) Add(r Reference) {
+	if len(*list) >= locks.RowsMax {
+		if slices.ContainsFunc((*list)[locks.RowsMax:], func(other Reference) bool { return other.Constraint == r.Constraint }) {
+			return
+		}
+		r.Key = nil
+	}
+	*list = append(*list, r)
 }
 
 // appendParent appends the lock of the row that has some values of a foreign key, if that row needs one. found tells that its rowid is known.
@@ -289,9 +303,17 @@ func (s Scope) appendParent(items []locks.Item, k *key, values []types.Value) (_
 	return items, found, err
 }
 
-// Parents returns the locks of the rows that have some values of a foreign key.
+// Parents returns the locks of the rows that have some values of a foreign key. If one of the values is nil, these are the locks of all rows.
 func (s Scope) Parents(cat *catalog.Catalog, con *catalog.Constraint, keys [][]types.Value) (items []locks.Item, err error) {
 	parents := s.parentsOf(cat, con)
+	if slices.ContainsFunc(keys, func(key []types.Value) bool { return key == nil }) {
+		for _, k := range parents {
+			if s.shares(k.parent) {
+				items = append(items, locks.OnAllRows(k.parent.OID, locks.ForKeyShare))
+			}
+		}
+		return items, nil
+	}
 	for _, key := range keys {
 		for i := 0; err == nil && i < len(parents); i++ {
 			items, _, err = s.appendParent(items, &parents[i], key)

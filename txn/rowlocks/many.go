@@ -45,9 +45,9 @@ func (f *Finder) begin() {
 func (f *Finder) Crowded() bool { return f.Holder != nil && f.Holder.Crowded() }
 
 // Condensed returns the locks of some rows, or fewer that include them if the transaction holds too many for more single ones, or the query
-// has locked too many earlier. Without byRanges these are the locks of all rows of their tables.
+// has locked too many earlier. Without byRanges these are the locks of all rows of their tables. Locks of all rows stay as they are.
 func Condensed(held *locks.Holder, earlier int, rows []locks.Item, byRanges bool) []locks.Item {
-	if !held.Crowded() && earlier < locks.RowsMax {
+	if !held.Crowded() && earlier < locks.RowsMax || len(rows) > 0 && rows[0] == allRows(rows[0]) {
 		return rows
 	}
 	var tables, all []locks.Item

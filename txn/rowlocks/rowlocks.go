@@ -62,8 +62,8 @@ type Finder struct {
 	Unlisted []locks.Item
 	// Changed mark the rows with unique keys that it has updated or deleted. They are taken when it is done.
 	Changed []locks.Item
-	// Missed are the foreign keys whose parents have no lock, since the workspace lacks these rows. They are at most locks.RowsMax.
-	Missed []Reference
+	// Missed are the foreign keys whose parents have no lock, since the workspace lacks these rows.
+	Missed References
 
 	parents []locks.Item
 	rivals  []sqlfsm.Rival // that have no lock among the items yet
