@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/jackc/pgx/v5/pgconn"
+
 	"polyreme/internal/sqltest"
 	"polyreme/locks"
 )
@@ -53,5 +55,32 @@ func TestManyNewParentsAreLocked(t *testing.T) {
 			t.Errorf("the deletion of the last parent: %q", got)
 		}
 		sqltest.Expect(t, other, "SELECT count(*) FROM child WHERE name NOT IN (TABLE parent)", "0")
+	})
+}
+
+// A node goes on when each of its clients keeps a snapshot, and refuses queries that are nested too deeply for that many clients.
+func TestAllClientsKeepSnapshots(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const clients = 3
+		c := sqltest.StartWith(t, 2, sqltest.Options{Clients: clients})
+		c.Nodes[0].Query(`CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0), (2, 0);
+			CREATE FUNCTION nest(depth int) RETURNS int LANGUAGE plpgsql AS
+				'BEGIN RETURN (SELECT max(CASE WHEN depth > 0 THEN nest(depth - id) + 1 ELSE 0 END) FROM t WHERE id = 1); END'`)
+		var conns []*pgconn.PgConn
+		for range clients {
+			conn := c.Nodes[1].Connect()
+			sqltest.Expect(t, conn, "SET statement_timeout = '1min'; BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM t", "2")
+			conns = append(conns, conn)
+		}
+		c.Nodes[0].Query("CREATE TABLE later (n int); UPDATE t SET n = 1 WHERE id = 1")
+		sqltest.Expect(t, conns[0], "SELECT count(*) FROM later", "0")
+		sqltest.Expect(t, conns[1], "UPDATE t SET n = 2 WHERE id = 1", "ERROR 40001")
+		sqltest.Expect(t, conns[2], "UPDATE t SET n = 2 WHERE id = 2", "")
+		for _, conn := range conns {
+			sqltest.Expect(t, conn, "COMMIT", "")
+		}
+		sqltest.Expect(t, conns[0], "SELECT nest(3)", "3")
+		sqltest.Expect(t, conns[0], "SELECT nest(20)", "ERROR 53300")
+		sqltest.Expect(t, conns[0], "SELECT sum(n) FROM t", "3")
 	})
 }

@@ -25,8 +25,19 @@ type Reader struct {
 	own   *connection
 }
 
-// Reader leases a connection and pins the state as it is now. It waits, until
-// ctx ends, while all connections are leased.
+const (
+	// leasesPerClient lets each client keep a snapshot or an open query, and look at the newest state besides: to load the catalog, or to
+	// see what has become of a row. Such a look waits for nobody who waits in turn.
+	leasesPerClient = 2
+	// leaseWait bounds the wait for a lease. Functions that queries call may have taken all leases, and each may wait for one more.
+	leaseWait = 10 * time.Second
+)
+
+var errNoReader = pgerr.New(pgerr.TooManyConnections, "too many queries are open on this node").
+	WithHint("Close cursors and end idle transactions, or raise the node's limit of open files.")
+
+// Reader leases a connection and pins the state as it is now. While all connections
+// are leased it waits until ctx ends, and for leaseWait at most.
 func (s *Store) Reader(ctx context.Context) (*Reader, error) {
 	r, err := s.Lease(ctx)
 	if err != nil {
@@ -65,8 +76,8 @@ func (s *Store) Lease(ctx context.Context) (*Reader, error) {
 	return r.unless(r.Conn.Rollback())
 }
 
-// Crowded tells whether more than half of the readers are leased: who can do without one should not keep it.
-func (s *Store) Crowded() bool { return 2*len(s.readers.slots) > cap(s.readers.slots) }
+// Crowded tells whether there are more leases than half of the clients: who can do without one should not keep it.
+func (s *Store) Crowded() bool { return 2*len(s.readers.slots) > s.config.Readers }
 
 // unless gives the reader back if there is an error.
 func (r *Reader) unless(err error) (*Reader, error) {
@@ -177,7 +188,7 @@ type pool struct {
 
 func (p *pool) init(s *Store) {
 	p.store = s
-	p.slots = make(chan struct{}, s.config.Readers)
+	p.slots = make(chan struct{}, leasesPerClient*s.config.Readers)
 	p.leases = make(map[*lease]struct{})
 }
 
@@ -190,6 +201,8 @@ func (p *pool) take(ctx context.Context, l *lease) (*connection, error) {
 		case p.slots <- struct{}{}:
 		case <-ctx.Done():
 			return nil, context.Cause(ctx)
+		case <-time.After(leaseWait):
+			return nil, errNoReader
 		}
 	}
 	own, err := p.admit(ctx, l, true)

@@ -52,10 +52,15 @@ func TestReaderWaitsForASlot(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	second, err := m.Reader(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer second.Release()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
 	if _, err := m.Reader(ctx); !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("second reader: %v", err)
+		t.Errorf("third reader: %v", err)
 	}
 	got := make(chan error, 1)
 	go func() {

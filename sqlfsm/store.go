@@ -83,7 +83,7 @@ type Config struct {
 	// DiskIsShort tells whether to give back all space that the file can spare, and at once.
 	DiskIsShort func() bool
 
-	Readers          int // most readers leased at the same time: one more query waits
+	Readers          int // how many clients may read at the same time (leasesPerClient)
 	WriterCacheKiB   int
 	WriterStatements int // that stay prepared; negative for none
 	ReaderCacheKiB   int
