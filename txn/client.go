@@ -136,6 +136,8 @@ type Client struct {
 	// that it keeps writers from.
 	admitted raftlog.Index
 	lockedAt map[uint32]lockedTable
+	// ctids has the tables whose ctids its transaction has named, by their OIDs.
+	ctids map[uint32]shownCtids
 
 	tx             *Transaction    // in progress, or nil
 	origin         *raftlog.Origin // SetOrigin
@@ -165,6 +167,7 @@ func NewClient(node *Node, host Host, pid uint32, state *settings.State, listene
 		node: node, host: host, pid: pid, random: rand.NewChaCha8(seed), listener: listener, settings: state, base: state,
 		locks: node.Locks.NewHolder(pid), lockedAt: map[uint32]lockedTable{}, drawn: sessionValues{values: map[uint32]int64{}},
 	}
+	c.ctids = map[uint32]shownCtids{}
 	c.use, c.locals.pins = c.usage.Use, node.Locks.NewHolder(pid)
 	c.advisory = advisorylock.Session{Client: advisoryClient{c}, Holders: node.Advisory, PID: int64(pid)}
 	return c
@@ -206,6 +209,7 @@ func (c *Client) Idle() {
 func (c *Client) unlock(committed raftlog.Index) {
 	c.locks.Release(committed)
 	clear(c.lockedAt)
+	clear(c.ctids)
 }
 
 // Tx returns the transaction in progress, or nil.

@@ -97,6 +97,9 @@ func (l *locker) Lock(b *exec.Batch) error {
 		return err
 	}
 	k.list()
+	if err := k.checkCtids(); err != nil {
+		return err
+	}
 	skips := slices.ContainsFunc(b.Marks, func(m exec.RowMark) bool { return m.Wait == ast.LockWaitSkip })
 	for {
 		if err := k.follow(); err != nil {

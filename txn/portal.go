@@ -150,6 +150,9 @@ func NewValueRows(r raftlog.Rows) *resultset.Values { return resultset.NewValues
 
 // open starts the query of p on conn, whose functions have env.
 func (c *Client) open(ctx context.Context, p *Portal, conn *sqlite.Conn, env *builtin.Env, host exec.Host) (*resultset.Query, error) {
+	if err := c.useCtids(p.Plan); err != nil {
+		return nil, err
+	}
 	if !p.Plan.Executable {
 		return c.openText(ctx, p, conn, env, p.Plan.SQL)
 	}

@@ -288,6 +288,9 @@ func (w *writing) done(ctx context.Context) error {
 	} else if w.tx.changed.Note(w.last.changes); w.last.parts != nil {
 		w.tx.changed.Join(w.last.parts)
 	}
+	if p := w.portal.Plan; p.NamesCtid { // RETURNING may show those of the new rows.
+		w.tx.noteCtids(p.Target)
+	}
 	if w.portal.Plan.ForPart > 0 { // A simple COPY fails for such a key.
 		w.tx.noteMissed(w.last.finder.Missed)
 	}

@@ -256,7 +256,7 @@ func (st *Statement) finishParts() {
 		return
 	}
 	for _, part := range st.Modify.Parts {
-		part.Params, part.path, part.Tag, part.NamesCtid = st.Params, st.path, st.Tag, st.NamesCtid
+		part.Params, part.path, part.Tag, part.NamesCtid, part.TakesCtid = st.Params, st.path, st.Tag, st.NamesCtid, st.TakesCtid
 		if len(part.ReadsRelations) > 0 && (!part.Direct || part.Depends == nil) {
 			part.Depends, part.names = st.Depends, st.names
 		}

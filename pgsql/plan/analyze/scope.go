@@ -389,7 +389,11 @@ func (a *Analyzer) systemColumn(s *Scope, r *tree.Entry, name string, pos int) t
 		}
 		a.fail(pos, pgerr.Unsupported("system column \"%s\" is not supported", name))
 	case "ctid":
-		a.names.Found.NamesCtid = true
+		found := &a.names.Found
+		if !slices.Contains(found.CtidsOf, r) {
+			found.CtidsOf = append(found.CtidsOf, r)
+		}
+		found.SeeksCtid = found.SeeksCtid || s.clause == inWhere || s.clause == inJoinOn || s.clause == inMergeWhen
 		return tree.RowIDAs(types.TidOID, r, pos)
 	}
 	return nil

@@ -50,10 +50,11 @@ func (l *Names) Upserts(r *tree.Entry) {
 // behavior is what a statement does when it runs.
 type behavior struct {
 	Effects      effect.Set
-	Volatile     bool     // it has a volatile operator or function
-	NamesCtid    bool     // it names the column ctid
-	KeptSequence bool     // it draws from a sequence that is not temporary
-	DrawsFrom    []uint32 // those of them that it names by a constant
+	Volatile     bool          // it has a volatile operator or function
+	CtidsOf      []*tree.Entry // whose column ctid it names
+	SeeksCtid    bool          // it names one of these columns in a condition
+	KeptSequence bool          // it draws from a sequence that is not temporary
+	DrawsFrom    []uint32      // those of them that it names by a constant
 }
 
 // Does records effects of the statement.
