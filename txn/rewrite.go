@@ -15,8 +15,29 @@ import (
 // DDL that rewrites a table under an old snapshot
 //
 // PostgreSQL rewrites the newest rows, and shows them afterwards. The log does the same. A workspace at REPEATABLE READ gets these rows before the DDL,
-// unless the table is large. Where it keeps the rows of the snapshot, a volatile default gives them other values than it will in the log. Such a
-// table is provisional: the transaction can commit, but must not use its rows.
+// unless the table is large. Where it keeps the rows of the snapshot, a later statement would miss the rows of others, and a volatile default gives
+// other values than it will in the log. Such a table is provisional: the transaction can commit, but must not use its rows.
+
+// numberAsLogged comes before DDL that computes values on the client's node, and names the row of each by its rowid (plan.Statement.Scans). The
+// transaction's own rows must have the rowids that the log will give them, and an import gives them others. So the transaction is rebased.
+// The statement has locked out the writers of its tables, so no later import moves these rows.
+func (c *Client) numberAsLogged(ctx context.Context, p *Portal) error {
+	t, tables := c.tx, p.Plan.Scans
+	if t == nil || tables == nil || p.called || p.Plan.IsLocal() || t.oneSnapshot() {
+		return nil
+	}
+	if err := t.WriteHeldBack(); err != nil || !t.hasWorkspace() {
+		return err
+	}
+	hasOwnRows := slices.ContainsFunc(tables, func(table uint32) bool { return t.firstOwn(table) != 0 })
+	if !hasOwnRows || t.space.imported == 0 && !t.node.Store.Changed(tables, t.space.Index) {
+		return nil
+	}
+	if err := t.keepSequences(); err != nil {
+		return err
+	}
+	return t.rebase(ctx)
+}
 
 // renewRows gives the tables that DDL is about to rewrite their newest rows. outdated tells that one of them keeps older rows.
 func (t *Transaction) renewRows(ctx context.Context, p *Portal) (outdated bool, err error) {
@@ -58,20 +79,20 @@ func (t *Transaction) appendCopy(operations []raftlog.Operation, table uint32) (
 	return append(operations, raftlog.Operation{Kind: raftlog.OpCheck}), err
 }
 
-// noteProvisional follows DDL that has filled outdated rows. The log moves the sequences of that DDL by itself.
+// noteProvisional follows DDL that has rewritten outdated rows. The log moves the sequences of that DDL by itself.
 func (t *Transaction) noteProvisional(p *plans.Plan) {
 	t.provisional, t.sequences.moved = slices.Concat(t.provisional, p.Refiled, t.sequencesTakenBy(p)), nil
 }
 
-// checkProvisional refuses a statement that would see such values.
+// checkProvisional refuses a statement that would see such rows.
 func (t *Transaction) checkProvisional(p *plans.Plan) error {
 	uses := func(oid uint32) bool {
 		return slices.Contains(p.ReadsRelations, oid) || slices.Contains(p.DrawsFrom, oid)
 	}
-	if !slices.ContainsFunc(t.provisional, uses) || p.AsStatement() {
+	if !slices.ContainsFunc(t.provisional, uses) || p.AsStatement() && p.Fill == nil {
 		return nil
 	}
 	return script.ConflictError{Client: pgerr.New(pgerr.SerializationFailure, "could not serialize access due to concurrent update").
-		WithDetail("The transaction has filled a column of a table that others have changed since its snapshot.").
+		WithDetail("The transaction has rewritten a table that others have changed since its snapshot.").
 		WithHint("Lock the table before the first query of the transaction, or use READ COMMITTED.")}
 }

@@ -49,6 +49,9 @@ func (c *Client) Write(ctx context.Context, p *Portal, last bool, hold func() An
 		return result, false, err
 	}
 	c.audit(p)
+	if err := c.numberAsLogged(ctx, p); err != nil {
+		return result, false, err
+	}
 	if err := c.callFirst(ctx, p); err != nil {
 		return result, false, err
 	}
