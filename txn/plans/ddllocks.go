@@ -449,6 +449,8 @@ func (d ddl) modeFor(was *catalog.Relation, before, after *catalog.Catalog) lock
 		!reflect.DeepEqual(was.View, is.View) || was.Owner != is.Owner ||
 		was.Key != nil && len(before.AllChildren(was.OID)) != len(after.AllChildren(was.OID)):
 		return d.mode
+	case was.Stored() && !SameFields(was, before, after):
+		return locks.Exclusive // Its rows are written anew, which PostgreSQL need not do.
 	case referring > 0, !reflect.DeepEqual(was.Sequence, is.Sequence):
 		return locks.ShareRowExclusive
 	}

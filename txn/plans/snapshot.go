@@ -45,7 +45,7 @@ func (s Snapshot) For(p *Plan, cat *catalog.Catalog) (next Snapshot, adopts, run
 	}
 	adopts = s.lacks(p, wanted, cat)
 	for oid, use := range s.Adopted {
-		if was, is := s.Catalog.RelationByOID(oid), cat.RelationByOID(oid); was == nil || is == nil || !is.Stored() || stores(was, is) || s.isEmptied(oid) {
+		if was, is := s.Catalog.RelationByOID(oid), cat.RelationByOID(oid); was == nil || is == nil || !is.Stored() || s.stores(is, cat) || s.isEmptied(oid) {
 			wanted[oid] = max(wanted[oid], use)
 		}
 	}
@@ -68,7 +68,7 @@ func (s Snapshot) wantedBy(p *Plan, cat *catalog.Catalog) (wanted map[uint32]pla
 		case was == nil && (is.Stored() || is.Sequence != nil), s.isEmptied(oid):
 			wanted[oid] = use
 		case !is.Stored() || was.Version == is.Version:
-		case !stores(was, is) || !own && s.Adopted[oid] == 0 && s.keepsPartition(p, is) && !s.losesParents(p):
+		case !s.stores(is, cat) || !own && s.Adopted[oid] == 0 && s.keepsPartition(p, is) && !s.losesParents(p):
 			return nil, false
 		case use != planddl.Reads || len(is.Columns) > len(was.Columns) || slices.ContainsFunc(is.Indexes, use.Needs):
 			wanted[oid] = use
@@ -152,10 +152,11 @@ func (s Snapshot) losesParents(p *Plan) bool {
 	return false
 }
 
-// stores tells whether rows that are stored for one definition of a table are rows of a later one, once they have
+// stores tells whether the rows that the snapshot has of a table are rows of its definition in a later catalog, once they have
 // its new columns.
-func stores(was, is *catalog.Relation) bool {
-	if len(is.Columns) < len(was.Columns) {
+func (s Snapshot) stores(is *catalog.Relation, cat *catalog.Catalog) bool {
+	was := s.Catalog.RelationByOID(is.OID)
+	if len(is.Columns) < len(was.Columns) || !SameFields(was, s.Catalog, cat) {
 		return false
 	}
 	text := func(c *catalog.Column) bool { return c.Type == types.TextOID || c.Type == types.VarcharOID }

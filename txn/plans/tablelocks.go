@@ -140,6 +140,18 @@ func SameColumns(was, is *catalog.Relation) bool {
 	return was.Name == is.Name && was.Schema == is.Schema && was.RowID == is.RowID && alike(was.ColumnsValidatedIn(is), is.Columns)
 }
 
+// SameFields tells whether the composite types in the columns of a relation have the same attributes in two catalogs. Where they have
+// not, its stored values were written anew. The relation may be nil.
+func SameFields(r *catalog.Relation, before, after *catalog.Catalog) bool {
+	return r == nil || !slices.ContainsFunc(r.Columns, func(c *catalog.Column) bool {
+		was, is := before.Composite(c.Type), after.Composite(c.Type)
+		if c.Dropped || was == nil || is == nil {
+			return false
+		}
+		return was != is && !slices.Equal(before.Fields(c.Type), after.Fields(c.Type)) || !SameFields(was, before, after)
+	})
+}
+
 // OnlyWider tells whether changes of rows that were made for one definition of a table do the same under a later one, CHECK
 // constraints and foreign keys aside. It may have more columns, and these no index.
 func OnlyWider(was, is *catalog.Relation) bool {

@@ -154,7 +154,7 @@ func (st *Step) Carried(cat *catalog.Catalog) *Step {
 	cat = cat.With(st.Catalog.Local())
 	if slices.ContainsFunc(slices.Concat(st.used(), st.Reads), func(oid uint32) bool {
 		was, is := st.Catalog.RelationByOID(oid), cat.RelationByOID(oid)
-		return !plans.SameColumns(was, is) || st.Form != Check && slices.Contains(st.Tables, oid) && !plans.SameRows(was, is)
+		return !plans.SameColumns(was, is) || !plans.SameFields(was, st.Catalog, cat) || st.Form != Check && slices.Contains(st.Tables, oid) && !plans.SameRows(was, is)
 	}) {
 		return nil
 	}
