@@ -17,9 +17,11 @@ func (s *Session) call(ctx context.Context, p *portal, r *pgwire.Reply) (done bo
 		return true, err
 	}
 	if was := p.Plan; was.Version != cat.Version || was.Catalog.Local() != cat.Local() {
-		if p.Plan, err = s.planRaw(ctx, was.Raw, was.Text, was.Parameters(), cat); err != nil {
+		next, err := s.planRaw(ctx, was.Raw, was.Text, was.Parameters(), cat)
+		if err != nil {
 			return true, err
 		}
+		p.Plan = next
 	}
 	last := len(p.Plan.Calls) - 1
 	if err := s.callUpTo(ctx, &p.Portal, last); err != nil {
