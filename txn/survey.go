@@ -10,8 +10,12 @@ import (
 )
 
 // Resurvey plans DDL that surveys the schema (plans.Plan.Surveys) for all DDL that was acknowledged before its statement. Other statements learn
-// of that from their locks, or from a name that they do not find (LookUp). Only the first call for a portal does anything.
+// of that from their locks, or from a name that they do not find (LookUp). Only the first call for a portal does that. Any statement
+// gets the newest privileges here.
 func (c *Client) Resurvey(ctx context.Context, p *Portal) error {
+	if err := c.followAuthority(ctx, p); err != nil {
+		return err
+	}
 	if p.surveyed || !p.Plan.Surveys() || c.tx != nil && c.tx.Failed() {
 		return nil
 	}

@@ -140,6 +140,17 @@ func (p *Plan) UsesSchema() bool {
 	return slices.ContainsFunc(p.Used, func(d raftlog.Dependency) bool { return d.Relation != raftlog.AuthorityRelation })
 }
 
+// AsksAuthority tells whether the plan relies on anybody's privileges.
+func (p *Plan) AsksAuthority() bool {
+	return slices.ContainsFunc(p.Used, func(d raftlog.Dependency) bool { return d.Relation == raftlog.AuthorityRelation })
+}
+
+// ControlsTransaction tells whether the statement is BEGIN, COMMIT, SAVEPOINT or one of their kin.
+func (p *Plan) ControlsTransaction() bool {
+	_, controls := p.Raw.Stmt.(*ast.TransactionStmt)
+	return controls
+}
+
 // OfPart makes the plan of part number i.
 func (p *Plan) OfPart(i int) *Plan {
 	part := *p.parts[i]
