@@ -84,3 +84,42 @@ func TestAllClientsKeepSnapshots(t *testing.T) {
 		sqltest.Expect(t, conns[0], "SELECT sum(n) FROM t", "3")
 	})
 }
+
+// The entry of a large transaction checks no foreign key. One that has kept its snapshot must not commit over what others have done to the other table.
+func TestLargeCommitsKeepForeignKeys(t *testing.T) {
+	for name, c := range map[string]struct{ own, others, want string }{
+		"a parent has gone": {"INSERT INTO child SELECT 1 FROM generate_series(1, 2000)", "DELETE FROM parent WHERE id = 1", "ERROR 40001"},
+		"a child has come":  {"DELETE FROM parent", "INSERT INTO child VALUES (1)", "ERROR 23503"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				nodes := sqltest.Start(t, 2).Nodes
+				conn := nodes[1].Connect()
+				sqltest.Expect(t, conn, `CREATE TABLE parent (id int PRIMARY KEY); INSERT INTO parent SELECT generate_series(1, 2000);
+					CREATE TABLE child (id int REFERENCES parent DEFERRABLE INITIALLY DEFERRED); SET polyreme.workspace_mem = '1MB'`, "")
+				sqltest.Expect(t, conn, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM child", "0")
+				nodes[0].Query(c.others)
+				sqltest.Expect(t, conn, c.own, "")
+				sqltest.Expect(t, conn, "COMMIT", c.want)
+				sqltest.Expect(t, conn, "SELECT count(*) FROM child WHERE id NOT IN (TABLE parent)", "0")
+			})
+		})
+	}
+}
+
+// A DELETE waits for a large transaction that deletes the same rows. Its block's own row then has the rowid of one of them, and must stay.
+func TestOwnRowInThePlaceOfAnAwaitedOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nodes := sqltest.Start(t, 2).Nodes
+		large, waiter := nodes[0].Connect(), nodes[1].Connect()
+		sqltest.Expect(t, large, "CREATE TABLE plain AS SELECT generate_series(1, 2000) AS n; SET polyreme.workspace_mem = '1MB'", "")
+		sqltest.Expect(t, large, "BEGIN; DELETE FROM plain", "")
+		sqltest.Expect(t, waiter, "BEGIN; INSERT INTO plain VALUES (0)", "")
+		deleted := sqltest.Later(t, waiter, "DELETE FROM plain WHERE n > 0 RETURNING n")
+		sqltest.Expect(t, large, "COMMIT", "")
+		if got := <-deleted; got != "" {
+			t.Errorf("the DELETE has found %q", got)
+		}
+		sqltest.Expect(t, waiter, "COMMIT; TABLE plain", "0")
+	})
+}

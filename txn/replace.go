@@ -43,10 +43,8 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	if err := t.checkReads(ctx, false); err != nil {
 		return err
 	}
-	if t.space.imported > 0 || t.node.Store.Changed(t.existing(a.tables()), t.space.Index) { // Only its own pages are to count.
-		if err := t.rebase(ctx); err != nil {
-			return err
-		}
+	if err := t.standOnNewest(ctx, a.tables()); err != nil {
+		return err
 	}
 	onlyDeletes := t.script.Weights().OnlyDelete()
 	if a.Patched == nil && !onlyDeletes {
@@ -86,6 +84,21 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 		return err
 	}
 	return t.rebase(ctx)
+}
+
+// standOnNewest gives the workspace the newest rows of the tables that go ahead, and no pages that others have changed. The entry will not check
+// the constraints of these tables. So a transaction that has kept one snapshot checks them here, against all that others have committed since.
+func (t *Transaction) standOnNewest(ctx context.Context, tables []uint32) error {
+	if t.oneSnapshot() {
+		tables = slices.Concat(tables, script.Touched(t.script.Steps))
+	}
+	if t.space.imported == 0 && !t.node.Store.Changed(t.existing(tables), t.space.Index) {
+		return nil
+	}
+	if err := t.rebase(ctx); err != nil {
+		return err
+	}
+	return t.checkForeignKeys(ctx, nil)
 }
 
 // sentAhead are the tables that go ahead of an entry.

@@ -81,7 +81,8 @@ func (s *Chains) Follow(w *sqlfsm.Workspace) {
 		c := &s.rows[i]
 		if !c.own && !c.gone {
 			place, there := moved[c.Key.Relation][c.place]
-			c.place, c.gone = place, !there
+			// The node remembers no deletions of a table that was replaced. A new row of the transaction may have the place by now.
+			c.place, c.gone = place, !there || w.Index >= s.began.Index() && w.Numbers(c.Key.Relation, place)
 		}
 	}
 }
