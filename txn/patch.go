@@ -48,9 +48,13 @@ func mayAlter(st *script.Step, table uint32) bool {
 }
 
 // canPatch tells whether all row changes of a table may run at such a place. Those from before it may, if the table has only got more
-// columns since. An index that was built ahead has the keys of one moment, which must be no other in the entry.
+// columns since. An index that was built ahead has the keys of one moment, which must be no other in the entry. A message has its
+// place among the rows of the change stream.
 func (t *Transaction) canPatch(table uint32, place int) bool {
 	for i, st := range t.script.Steps {
+		if st.EmitsMessage() && t.node.Store.Stream().Captures {
+			return false
+		}
 		if st.Form != script.Statement || !mayAlter(st, table) {
 			continue
 		}

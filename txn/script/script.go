@@ -248,7 +248,7 @@ func (t *Script) Prepare(op raftlog.Operation, listens bool) error {
 	switch {
 	case listens || t.Effects().Has(effect.Notifies):
 		return pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has executed LISTEN, UNLISTEN, or NOTIFY")
-	case slices.ContainsFunc(t.Steps, func(st *Step) bool { return len(st.Operations) == 1 && st.Operations[0].Kind == raftlog.OpMessage }):
+	case slices.ContainsFunc(t.Steps, (*Step).EmitsMessage):
 		return pgerr.Unsupported("cannot PREPARE a transaction that has emitted a message")
 	case t.UsedTemporary:
 		return pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has operated on temporary objects")

@@ -161,9 +161,9 @@ func (t *Script) Spill(space *spill.Space, marks []*int) error {
 	return nil
 }
 
-// spills tells whether the operations of the step can go to the file.
+// spills tells whether the operations of the step can go to the file, which keeps only row changes and queries.
 func (st *Step) spills() bool {
-	return st.Form == Rows || st.Form == Check && st.Operates() && st.Reads == nil && st.OnSnapshot == nil && !st.AsksSettings() &&
+	return st.Form == Rows && !st.EmitsMessage() || st.Form == Check && st.Operates() && st.Reads == nil && st.OnSnapshot == nil && !st.AsksSettings() &&
 		(st.Violation != nil || st.Plan.LocksRows())
 }
 

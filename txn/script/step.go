@@ -91,6 +91,11 @@ func (st *Step) ChangesSchema() bool {
 	return st.Form == Statement && st.Plan.Kind == plan.Schema && !st.Local()
 }
 
+// EmitsMessage tells whether the step is a message for logical decoding.
+func (st *Step) EmitsMessage() bool {
+	return len(st.Operations) == 1 && st.Operations[0].Kind == raftlog.OpMessage
+}
+
 // Operates tells whether the step has operations.
 func (st *Step) Operates() bool { return len(st.Operations) > 0 || !st.Spilled.Empty() }
 
