@@ -8,6 +8,7 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
@@ -46,6 +47,9 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	if err := t.standOnNewest(ctx, a.tables()); err != nil {
 		return err
 	}
+	// What goes ahead changes the file's schema, and that ends the reserves of all sequences.
+	t.node.Values.End(&t.drawn.statement)
+	t.giveBack(ctx, t.node.Values.Spare(ctx, func(uint32) bool { return true }))
 	onlyDeletes := t.script.Weights().OnlyDelete()
 	if a.Patched == nil && !onlyDeletes {
 		t.script.FreeRows(a.Whole) // the records take as much room again
@@ -138,7 +142,7 @@ func (t *Transaction) worthSendingAhead(ctx context.Context) (a sentAhead, err e
 	sizes, numbered := bulk.Sizes{Dirties: t.space.Dirties(), Large: t.largeBytes()}, t.script.NumberedTables()
 	for _, name := range slices.Sorted(maps.Keys(weights)) {
 		oid, ofUser := sqlfsm.TableOID(name)
-		if !ofUser {
+		if !ofUser || t.statementsUse(oid) {
 			continue
 		}
 		table := bulk.Table{OID: oid, Changes: weights[name], Streamed: a.slots == 0 && lastChanged(t.script.Steps, oid) != nil}
@@ -156,6 +160,13 @@ func (t *Transaction) worthSendingAhead(ctx context.Context) (a sentAhead, err e
 		return func(table uint32) bool { return t.canPatch(table, a.place) }
 	})
 	return a, nil
+}
+
+// statementsUse tells whether the DDL of the transaction may go by the rows of a table without naming it. Those of large objects are such
+// tables: a comment or a privilege is stored only if its object is there, and DROP OWNED deletes the contents.
+func (t *Transaction) statementsUse(table uint32) bool {
+	dropsOwned := func(st *script.Step) bool { _, drops := st.Plan.Raw.Stmt.(*ast.DropOwnedStmt); return drops }
+	return table == catalog.PgLargeObjectMetadataOID && t.changesSchema() || table == catalog.PgLargeObjectOID && slices.ContainsFunc(t.script.Steps, dropsOwned)
 }
 
 // postings returns about how many keys each row of a table has in its inverted indexes, and adds their bytes to its size. The table may be nil.
@@ -229,7 +240,7 @@ func (r *replacement) read(ctx context.Context) (err error) {
 	if r.Trees, err = t.space.Conn.Trees(r.Tables); err != nil || r.Trees == nil {
 		return err
 	}
-	full := func(bytes, records int) bool { return bulk.Full(bytes, records, t.largeBytes()) }
+	full := func(bytes, records int) bool { return bulk.Full(bytes, records, t.pieceBytes()) }
 	for n, tree := range r.Trees {
 		err := t.space.Conn.ReadRecords(tree, full, func(list []byte, records int) error {
 			return cmp.Or(context.Cause(ctx), r.content.Add(bulk.List{Tree: n, Records: records, Bytes: list}))
