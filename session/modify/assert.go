@@ -1,6 +1,7 @@
 package modify
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -9,6 +10,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/txn"
 	"polyreme/txn/script"
 )
@@ -207,14 +209,20 @@ func (r *run) assertAll(a *assertion) error {
 	}
 	var some []event
 	var bytes int64
-	return a.events.each(func(i int, e event) error {
+	var excluded error // Of all rows that exclude others the last one is told, however many are tested together.
+	err := a.events.each(func(i int, e event) error {
 		some, bytes = append(some, e), bytes+types.Footprint(e.frame)
 		if i < a.events.length-1 && bytes <= r.togetherBytes() {
 			return nil
 		}
 		defer func() { some, bytes = nil, 0 }()
-		return r.assertSome(r.ctx, a, some)
+		err := r.assertSome(r.ctx, a, some)
+		if pgerr.Code(err) == pgerr.ExclusionViolation {
+			excluded, err = err, nil
+		}
+		return err
 	})
+	return cmp.Or(err, excluded)
 }
 
 // assertSome runs it for some events. Of two rows that exclude each other the later one is told.
