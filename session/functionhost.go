@@ -172,8 +172,11 @@ func (h *functionHost) Notice(e *pgerr.Error) {
 func (h *functionHost) Room() int64 { return h.resultBytes() }
 
 // resultBytes is how much of the rows that a function gives or asks for stays in memory.
-func (s *Session) resultBytes() int64 {
-	return s.client.Threshold(min(s.client.Settings().WorkBytes, s.client.Settings().WorkspaceBytes/2))
+func (s *Session) resultBytes() int64 { return s.client.Threshold(s.rowsAheadBytes()) }
+
+// rowsAheadBytes bounds the rows that a loop computes before its body asks for them.
+func (s *Session) rowsAheadBytes() int64 {
+	return min(s.client.Settings().WorkBytes, s.client.Settings().WorkspaceBytes/2)
 }
 
 // Take implements plpgsql.Host.

@@ -83,7 +83,7 @@ func (l *loop) calls() bool { return l.portal.Plan.Effects.Has(effect.Calls | ef
 
 // fetch takes the next rows, and fewer if they are large. The body sees none of them if one fails.
 func (l *loop) fetch() error {
-	wanted, room := l.step, l.host.Room()
+	wanted, room := l.step, l.host.rowsAheadBytes()
 	if l.step == loopRowsFirst {
 		l.step = loopRowsLater
 	}

@@ -19,8 +19,11 @@ func (t *Transaction) largeBytes() int64 {
 	return t.Threshold(min(1<<20, t.settings.WorkspaceBytes/256))
 }
 
+// pieceBytes is the size of the entries in which large data travel. It is at least what the lowest polyreme.workspace_mem gives.
+func (t *Transaction) pieceBytes() int64 { return max(t.largeBytes(), 4<<10) }
+
 func (t *Transaction) sender() bulk.Sender {
-	return bulk.Sender{Log: buildLog{t}, PieceBytes: t.largeBytes()}
+	return bulk.Sender{Log: buildLog{t}, PieceBytes: t.pieceBytes()}
 }
 
 // newBuild takes the lock of one. The leader drops what is left of the build when the transaction has given that lock up.

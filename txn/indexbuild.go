@@ -116,7 +116,7 @@ func (r *trial) sort(ctx context.Context, b *build) error {
 		tracked = 0
 		r.keepsUnchanged(b.table.OID)
 	}
-	lister := bulk.Lister{PieceBytes: t.largeBytes() / piecesInLarge, Take: func(list bulk.List) error {
+	lister := bulk.Lister{PieceBytes: t.pieceBytes() / piecesInLarge, Take: func(list bulk.List) error {
 		if len(list.Bytes) > keyBytesMax {
 			return errNotAhead
 		}
@@ -167,7 +167,7 @@ func (r *trial) load(ctx context.Context, b *build) error {
 // catchUp applies the concurrent writes to a tracked build until less than a piece is left. If that has not converged after twice the
 // table's rows, it blocks large commits on the table. After as many rows again, it leaves the rest to the statement's entry.
 func (r *trial) catchUp(ctx context.Context, b *build) error {
-	rows := max(r.tx.largeBytes()/piecesInLarge/changeBytes, changesMin)
+	rows := max(r.tx.pieceBytes()/piecesInLarge/changeBytes, changesMin)
 	patience := 2*b.keys.Records + rows*rows
 	for done := int64(0); b.Tracked && done < 2*patience; done += rows {
 		r.report(b, CatchingUp, b.keys.Records)

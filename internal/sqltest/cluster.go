@@ -111,8 +111,8 @@ func (n *Node) openStore(dir string) error {
 		return err
 	}
 	var err error
-	statements := -len(n.cluster.Nodes)    // only the first keeps any: no result may depend on that
-	forgetful := len(n.cluster.Nodes) == 1 // nor on anything else that a node remembers
+	statements := -len(n.cluster.Nodes)                                  // only the first keeps any: no result may depend on that
+	forgetful := len(n.cluster.Nodes) == 1 && !n.cluster.options.Cramped // nor on anything else that a node remembers; a cramped one has too many entries for that
 	n.Store, err = databases.Open(func() sqlfsm.Config {
 		return sqlfsm.Config{
 			Dir: dir, OnFatal: func(err error) { n.cluster.t.Errorf("node %s stopped: %v", n.Name, err) },
