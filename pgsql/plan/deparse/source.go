@@ -1,6 +1,7 @@
 package deparse
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"strings"
@@ -42,19 +43,56 @@ func IsWordByte(c byte) bool {
 
 // QueryRelations returns the relations named in a query, without those that
 // are common table expressions.
-func QueryRelations(sel ast.Stmt) []*ast.RangeVar {
-	ctes := map[string]bool{}
-	var all []*ast.RangeVar
-	VisitNodes(sel, func(n any) bool {
+func QueryRelations(sel ast.Stmt) []*ast.RangeVar { return relationsIn(sel, nil) }
+
+// relationsIn is QueryRelations for a statement that sees some common table expressions around it.
+func relationsIn(stmt ast.Stmt, around []string) (all []*ast.RangeVar) {
+	seen := slices.Clip(around)
+	with := cmp.Or(withOf(stmt), &ast.WithClause{})
+	for _, def := range with.CTEs {
+		seen = append(seen, def.Name)
+	}
+	for i, def := range with.CTEs {
+		if with.Recursive {
+			all = append(all, relationsIn(def.Query, seen)...)
+		} else { // It sees those before it, so its own name is that of a table.
+			all = append(all, relationsIn(def.Query, seen[:len(around)+i])...)
+		}
+	}
+	VisitNodes(stmt, func(n any) bool {
 		switch n := n.(type) {
-		case *ast.CommonTableExpr:
-			ctes[n.Name] = true
+		case *ast.WithClause:
+			return false
 		case *ast.RangeVar:
-			all = append(all, n)
+			if n.Schema != "" || !slices.Contains(seen, n.Name) {
+				all = append(all, n)
+			}
+		case *ast.SelectStmt:
+			if n != stmt {
+				all = append(all, relationsIn(n, seen)...)
+				return false
+			}
 		}
 		return true
 	})
-	return slices.DeleteFunc(all, func(rv *ast.RangeVar) bool { return rv.Schema == "" && ctes[rv.Name] })
+	return all
+}
+
+// withOf returns the WITH clause of a statement, or nil.
+func withOf(stmt ast.Stmt) *ast.WithClause {
+	switch s := stmt.(type) {
+	case *ast.SelectStmt:
+		return s.With
+	case *ast.InsertStmt:
+		return s.With
+	case *ast.UpdateStmt:
+		return s.With
+	case *ast.DeleteStmt:
+		return s.With
+	case *ast.MergeStmt:
+		return s.With
+	}
+	return nil
 }
 
 // QueryTypes returns the types named in a query.
