@@ -250,6 +250,14 @@ func (p *deparser) bound(kind ast.BoundKind, offset tree.Expr) {
 	}
 }
 
+// linkOperator returns the operator by which the rows of a sub-query are compared. A client is shown its schema, if the search path lacks that.
+func (p *deparser) linkOperator(x *tree.SubLink) string {
+	if p.shows() && len(x.Ops) == 1 && x.Ops[0].Name == x.OpName {
+		return p.operatorName(x.Ops[0])
+	}
+	return x.OpName
+}
+
 // subLink is get_sublink_expr.
 func (p *deparser) subLink(x *tree.SubLink) {
 	if x.Not {
@@ -278,12 +286,12 @@ func (p *deparser) subLink(x *tree.SubLink) {
 		if x.OpName == "=" {
 			p.s(" IN ")
 		} else {
-			p.s(" ", x.OpName, " ANY ")
+			p.s(" ", p.linkOperator(x), " ANY ")
 		}
 	case ast.AllSubLink:
-		p.s(" ", x.OpName, " ALL ")
+		p.s(" ", p.linkOperator(x), " ALL ")
 	case ast.RowSubLink:
-		p.s(" ", x.OpName, " ")
+		p.s(" ", p.linkOperator(x), " ")
 	default:
 		inner = false
 	}

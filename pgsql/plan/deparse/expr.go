@@ -2,6 +2,7 @@ package deparse
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -336,16 +337,20 @@ func (p *deparser) constant(x *tree.Const) {
 }
 
 // valueText is the constant in the form that its type's input reads back
-// whatever the session's settings. regclass is kept as a number.
+// whatever the session's settings. regclass is kept as a number, and so is its kin unless a client is to read the text.
 func (p *deparser) valueText(x *tree.Const) string {
-	oid := x.OID
-	switch oid {
-	case types.UnknownOID:
+	oid, env := x.OID, types.DefaultEnv()
+	switch {
+	case oid == types.UnknownOID:
 		oid = types.TextOID
-	case types.RegclassOID, types.RegtypeOID, types.RegprocOID, types.RegnamespaceOID, types.RegroleOID:
+	case p.shows() && oid != types.RegclassOID && !types.IsTextSearchName(oid): // catalog.Printer names these.
+		env.RegOut = func(kind types.OID, object int64) string {
+			name, _ := (&catalog.Functions{Current: func() *catalog.Catalog { return p.query.Cat }}).Name(kind, uint32(object), p.query.Path)
+			return name
+		}
+	case slices.Contains([]types.OID{types.RegclassOID, types.RegtypeOID, types.RegprocOID, types.RegnamespaceOID, types.RegroleOID}, oid):
 		oid = types.OidOID
 	}
-	env := types.DefaultEnv()
 	if p.plan != nil && p.plan.Env != nil {
 		return string(types.AppendText(nil, oid, x.Typmod, x.Val, p.plan.Env))
 	} else if types.IsDeclared(oid) && p.shows() {
