@@ -1,6 +1,9 @@
 package analyze
 
 import (
+	"slices"
+
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
@@ -69,6 +72,23 @@ func (a *Analyzer) UseSafePath() {
 	if a.names.Catalog.Level.Has(level.SafePath) {
 		a.path = catalog.NamedPath([]string{"pg_catalog", catalog.TemporaryAlias}, catalog.OwnTemporary(a.path))
 	}
+}
+
+// UsePathFor has the quoted bodies of functions analyzed for a check or an index of a table, until end is called. SQLite keeps what comes of
+// them. A role makes it define another's table anew by changing a function or a domain, and must not bring its own schemas into that.
+func (a *Analyzer) UsePathFor(table *catalog.Relation) (end func()) {
+	cat, role, path := a.names.Catalog, a.names.Role().OID, a.path
+	if !cat.ActsAs(role, table.Owner) {
+		a.path = slices.DeleteFunc(slices.Clone(path), func(name string) bool {
+			s := cat.Schema(name)
+			if s == nil || s.OID == table.Schema || name == "public" {
+				return false
+			}
+			trusted := s.Owner == table.Owner || cat.Attributes(s.Owner).Superuser
+			return !trusted || lookup.IsTemporaryName(name) || a.names.Lacks(acl.Create, catalog.PgNamespaceOID, s.OID) == nil
+		})
+	}
+	return func() { a.path = path }
 }
 
 // Names returns what looks up the names of the text, and has what analysis has found.

@@ -78,6 +78,7 @@ func Uses(a *analyze.Analyzer, r *catalog.Relation, text string) (nums []int16) 
 
 // indexOnClient tells whether a new index has to be a computed one.
 func (d *Planner) indexOnClient(r *catalog.Relation, i *catalog.Index) bool {
+	defer d.analyzer.UsePathFor(r)()
 	return OnClient(d.analyzer, r, i.Where) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return OnClient(d.analyzer, r, key.Expr) })
 }
 

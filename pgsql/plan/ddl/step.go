@@ -47,6 +47,7 @@ func fillOp(r *catalog.Relation, c *catalog.Column, value string, params ...type
 
 // indexOps creates the physical index, and checks its constraint.
 func (d *Planner) indexOps(r *catalog.Relation, i *catalog.Index) []emit.Op {
+	defer d.analyzer.UsePathFor(r)()
 	if i.Inverted {
 		d.checkNearest(i)
 		return d.Invert(r, i).create()

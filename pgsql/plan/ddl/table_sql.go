@@ -24,6 +24,7 @@ func (d *Planner) createIndexes(r *catalog.Relation) {
 
 // tableSQL returns CREATE TABLE for the physical form of r under a name.
 func (d *Planner) tableSQL(r *catalog.Relation, name string) string {
+	defer d.analyzer.UsePathFor(r)()
 	b := append(make([]byte, 0, 512), "CREATE TABLE "+name+" ("...)
 	if r.RowID == catalog.RowIDColumn {
 		b = append(b, "rid INTEGER PRIMARY KEY, "...)
