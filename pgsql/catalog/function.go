@@ -25,13 +25,15 @@ type Function struct {
 	AllTypes   []types.OID // with the OUT arguments, or nil where there are none
 	ResultType types.OID
 
-	Language    string   // "sql", "plpgsql"
-	Body        string   // prosrc; of one with BEGIN ATOMIC or RETURN the text of its statements
-	Internal    string   // the built-in function that it calls, if it was declared in the language internal
-	Atomic      bool     // the body is such a text
-	Names       []Named  // what such a body names, so that a dump has that first
-	Config      []string // SET clauses, "name=value"
-	Definer     bool     // SECURITY DEFINER
+	Language    string    // "sql", "plpgsql"
+	Body        string    // prosrc; of one with BEGIN ATOMIC or RETURN the text of its statements
+	Internal    string    // the built-in function that it calls, if it was declared in the language internal
+	Atomic      bool      // the body is such a text
+	Names       []Named   // what such a body names, so that a dump has that first
+	Bound       bool      // such a body has Bindings for all its names; one of release 0.3.0 has none
+	Bindings    []Binding // are replaced, never changed
+	Config      []string  // SET clauses, "name=value"
+	Definer     bool      // SECURITY DEFINER
 	Leakproof   bool
 	Parallel    byte // 'u', 'r', 's'
 	Cost, Rows  float64
@@ -189,7 +191,7 @@ func (w *rowWriter) function(f *Function) {
 	}
 	source, body := text(f.shownBody()), null
 	if f.Atomic {
-		source, body = text(""), text(f.Body)
+		source, body = text(""), text(f.storedBody())
 	}
 	w.add(pgProc, cells{
 		"oid": number(f.OID), "proname": text(f.Name), "pronamespace": number(f.SchemaOID), "proowner": number(f.Owner),
@@ -211,7 +213,7 @@ func (w *rowWriter) function(f *Function) {
 	w.aggregation(uint32(f.OID), f.Aggregation)
 	w.functions(PgProcOID, uint32(f.OID), f.Defaults...)
 	for _, named := range f.Names {
-		if named.OID != uint32(f.OID) && !slices.Contains(UsedFunctions(joinExprs(f.Defaults)), named.OID) {
+		if named.OID != uint32(f.OID) && !slices.Contains(UsedFunctions(joinExprs(f.Defaults)), named.OID) && !slices.Contains(f.usedTypes(), types.OID(named.OID)) {
 			w.depend(PgProcOID, uint32(f.OID), 0, named.Class, named.OID, 0, 'n')
 		}
 	}
@@ -268,7 +270,9 @@ func (l *loader) readFunctions() error {
 			ArgTypes: typesOf(v[16]), AllTypes: typesOf(v[17]), Body: stringOf(v[21]), Config: textsOf(v[23]),
 		}
 		if !v[22].IsNull() {
-			f.Atomic, f.Body = true, stringOf(v[22])
+			if err := f.readStoredBody(stringOf(v[22])); err != nil {
+				return err
+			}
 		}
 		if f.Language == internalLanguage && f.Kind != 'a' && !f.Constructs() {
 			f.CallInternal()
@@ -281,7 +285,8 @@ func (l *loader) readFunctions() error {
 	if err != nil {
 		return err
 	}
-	return l.changed("objid, refclassid, refobjid", "pg_depend ON classid = 1255 AND objid = relation AND refclassid IN (1255, 1259)", func(v []types.Value) error {
+	const named = "pg_depend ON classid = 1255 AND objid = relation AND deptype = 'n' AND refclassid <> 2615"
+	return l.changed("objid, refclassid, refobjid", named, func(v []types.Value) error {
 		if f := l.functions[oidOf(v[0])]; f != nil && f.Atomic {
 			f.Names = append(f.Names, Named{oidOf(v[1]), oidOf(v[2])})
 		}

@@ -17,7 +17,7 @@ import (
 
 // createFunction plans CREATE FUNCTION and CREATE PROCEDURE.
 func (a planner) createFunction(s *ast.CreateFunctionStmt) *Statement {
-	change, f := ddl.New(a.analyzer).CreateFunction(s)
+	change, f := ddl.New(a.analyzer).CreateFunction(s, func(f *catalog.Function, cat *catalog.Catalog) { a.bindBody(s, f, cat) })
 	st := a.schemaChange(change)
 	st.Function = f
 	st.Tag = "CREATE " + strings.ToUpper(f.Word())
@@ -42,38 +42,63 @@ type bodyCheck struct {
 func (b *bodyCheck) check() {
 	stmts, err := parse.Parse(b.f.Body)
 	b.fail(err)
-	if slices.ContainsFunc(b.f.ArgTypes, types.IsShell) || types.IsShell(b.f.ResultType) {
-		return // it cannot be called before the type is defined
-	}
-	if slices.ContainsFunc(b.f.ArgTypes, typeconv.IsPolymorphic) || slices.Contains(b.f.ArgTypes, types.InternalOID) {
-		return
-	}
-	opt := b.names.Options
-	opt.Catalog, opt.ParamTypes, opt.OIDs, opt.Variables = b.catalog, b.f.Args, nil, nil
+	opt := b.options()
 	if path := lookup.SearchPath(b.f, opt.User, catalog.OwnTemporary(opt.SearchPath)); path != nil {
 		opt.SearchPath, opt.NamedPath = path, nil
 	}
-	if slices.Contains(b.f.ArgTypes, types.RecordOID) {
-		return // its fields are known where it is called
+	last, whole, err := b.plan(stmts, b.f.Body, opt)
+	if b.fail(err); whole {
+		b.result(last)
+	}
+}
+
+// options are those of the statement, for the body.
+func (b *bodyCheck) options() lookup.Options {
+	opt := b.names.Options
+	opt.Catalog, opt.ParamTypes, opt.OIDs, opt.Variables = b.catalog, b.f.Args, nil, nil
+	return opt
+}
+
+// plan plans the statements of the body that read or change rows, and returns the plan of the last statement, if that is one of them.
+// whole is false if only a call can tell whether they are right.
+func (b *bodyCheck) plan(stmts []ast.RawStmt, sql string, opt lookup.Options) (last *Statement, whole bool, err error) {
+	open := func(oid types.OID) bool { // The fields of a record are known where it is given, and a shell has no values yet.
+		return types.IsShell(oid) || typeconv.IsPolymorphic(oid) || oid == types.InternalOID || oid == types.RecordOID
+	}
+	if slices.ContainsFunc(b.f.ArgTypes, open) || types.IsShell(b.f.ResultType) {
+		return nil, false, nil
 	}
 	variables, rows := analyze.Arguments(b.f), slices.Contains(b.f.Args, types.RecordOID)
 	if rows {
 		variables, opt.ParamTypes = analyze.RowArguments(b.catalog, b.f)
 	}
-	var last *Statement
+	if b.f.Atomic && opt.Binder == nil {
+		variables = boundArguments{variables, b.f}
+	}
+	whole = true
 	for _, raw := range stmts {
 		last = nil
 		switch raw.Stmt.(type) {
 		case *ast.SelectStmt, *ast.InsertStmt, *ast.UpdateStmt, *ast.DeleteStmt, *ast.MergeStmt:
 			raw.Variables = variables
-			if last, err = Plan(raw, b.f.Body, opt); rows && pgerr.Code(err) == pgerr.FeatureNotSupported {
-				return // a call has each field apart, with which more can be done
+			if last, err = Plan(raw, sql, opt); rows && pgerr.Code(err) == pgerr.FeatureNotSupported {
+				whole = false // A call has each field apart, with which more can be done.
+			} else if err != nil {
+				return nil, false, err
 			}
-			b.fail(err)
 		}
 	}
-	b.result(last)
+	return last, whole, nil
 }
+
+// boundArguments are those of a function with RETURN or BEGIN ATOMIC.
+type boundArguments struct {
+	ast.Variables
+	of *catalog.Function
+}
+
+// StoredText implements lookup.StoredText.
+func (v boundArguments) StoredText() (lookup.Text, bool) { return lookup.BodyText(v.of, v), true }
 
 // fail raises an error in the body at its place in the statement, or says where it is.
 func (b *bodyCheck) fail(err error) {

@@ -218,6 +218,11 @@ func Plan(stmt ast.RawStmt, sql string, opt lookup.Options) (*Statement, error) 
 	}
 	a := newPlanner(sql, opt, analyze.Statement)
 	return a.finished(func() *Statement {
+		if stored, ok := stmt.Variables.(lookup.StoredText); ok {
+			if text, ok := stored.StoredText(); ok {
+				defer a.names.Turn(a.names.Turn(text))
+			}
+		}
 		st := a.statement(stmt.Stmt)
 		if s, ok := stmt.Stmt.(*ast.TruncateStmt); ok {
 			a.admin().AuthorizeTruncate(s)

@@ -98,14 +98,24 @@ func shortNames(c *catalog.Catalog, path []string, text string, sel *ast.SelectS
 }
 
 // PrintBody is the body of a function that was written without quotes, in the form of catalog.Function.Body but as ruleutils.c lays
-// it out; "" where the printer does not know all of it. It is the Body of catalog.Functions.
+// it out. Where the printer does not know all of it, it is shown as it was written. It is the Body of catalog.Functions.
 func PrintBody(c *catalog.Catalog, path []string, f *catalog.Function) string {
+	if text := printBody(c, path, f); text != "" {
+		return text
+	}
+	return withPresentNames(c, f)
+}
+
+// printBody returns "" for a body that the printer does not know.
+func printBody(c *catalog.Catalog, path []string, f *catalog.Function) string {
 	stmts, err := parse.Parse(f.Body)
 	defer lookup.Recover(&err)
 	var lines []string
 	for _, raw := range stmts {
 		opt := lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath, ParamTypes: f.Args, Variables: analyze.Arguments(f)}
-		q := analyze.New(f.Body, opt, analyze.Printing).AsQuery(raw.Stmt)
+		a := analyze.New(f.Body, opt, analyze.Printing)
+		a.Names().Turn(lookup.BodyText(f, opt.Variables))
+		q := a.AsQuery(raw.Stmt)
 		printer := &deparse.Printer{Cat: c, Path: path, Function: f.Name, Arguments: lookup.InputNames(f.Function)}
 		var text string
 		if strings.HasSuffix(f.Body, ";") {

@@ -15,6 +15,9 @@ func SignatureOf(cat *catalog.Catalog, f *catalog.Function, name string, actual 
 	concrete := func(oid types.OID) Type { return Type{typeconv.Concrete(oid, actual, f.Args), -1} }
 	s := &Signature{OID: f.OID, Name: name, Result: concrete(f.Result), ReturnsSet: f.ReturnsSet, Procedure: f.Kind == 'p', Trigger: f.Result == types.TriggerOID}
 	s.Event, s.internal = f.Result == types.EventTriggerOID, f.Internal != ""
+	if f.Atomic {
+		s.atomic = f
+	}
 	if rel := rowOf(cat, f.ResultType); rel != nil {
 		s.Row, s.rowOf = FieldsOf(rel), rel
 	} else if rel := rowOf(cat, concrete(f.ResultType).OID); rel != nil && f.ReturnsSet { // of a polymorphic type

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -207,6 +208,14 @@ func (v *visible) parameter(name string, t Type, from source) *ast.Variable {
 
 // Internal implements lookup.InternalBody.
 func (v *visible) Internal() bool { return v.scope.function.internal }
+
+// StoredText implements lookup.StoredText.
+func (v *visible) StoredText() (text lookup.Text, ok bool) {
+	if f := v.scope.function.atomic; f != nil {
+		return lookup.BodyText(f, v), true
+	}
+	return text, false
+}
 
 // Variable implements ast.Variables.
 func (v *visible) Variable(names []string) (*ast.Variable, error) {

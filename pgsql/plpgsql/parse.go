@@ -47,7 +47,7 @@ func Compile(s *Signature, body string, in Types) (_ *Function, err error) {
 
 // newParser starts to parse a body, whose names begin with those of the arguments.
 func newParser(s *Signature, body string, in Types) (*parser, error) {
-	tokens, err := in.Options().Tokens(body)
+	tokens, err := s.syntax(in).Tokens(body)
 	if err != nil {
 		return nil, err
 	}

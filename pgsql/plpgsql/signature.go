@@ -26,6 +26,7 @@ type Signature struct {
 
 	rowOf    *catalog.Relation // that Row is of
 	internal bool              // the function was declared in the language internal
+	atomic   *catalog.Function // the function, if its body is written with RETURN or BEGIN ATOMIC
 }
 
 // Argument is one of a function: its Mode is that of pg_proc.proargmodes.

@@ -3,6 +3,7 @@ package plpgsql
 import (
 	"context"
 
+	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -25,7 +26,7 @@ func CompileSQL(s *Signature, body string, in Types) (_ *Function, err error) {
 	}
 	defer p.recover(&err)
 	p.scope.conflict = ast.ConflictColumn
-	raws, err := in.Options().Parse(body)
+	raws, err := s.syntax(in).Parse(body)
 	if err != nil {
 		return nil, err
 	}
@@ -40,6 +41,13 @@ func CompileSQL(s *Signature, body string, in Types) (_ *Function, err error) {
 	}
 	p.function.sql, p.function.body = true, &block{body: list}
 	return p.function, nil
+}
+
+// syntax returns the options by which a body is parsed. The catalog keeps one with RETURN or BEGIN ATOMIC with standard strings.
+func (s *Signature) syntax(in Types) parse.Options {
+	opt := in.Options()
+	opt.BackslashEscapes = opt.BackslashEscapes && s.atomic == nil
+	return opt
 }
 
 // setOf runs the last statement of a function in SQL that returns a set.

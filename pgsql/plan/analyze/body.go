@@ -138,7 +138,11 @@ func (a *Analyzer) bodyQuery(b *body, sel *ast.SelectStmt) *tree.Query {
 	if own := lookup.SearchPath(b.of, a.names.Options.User, catalog.OwnTemporary(path)); own != nil {
 		a.path = a.names.Usable(own)
 	}
-	around := a.names.Turn(lookup.Text{SQL: b.of.Body, SearchPath: a.path, Variables: b, Source: true})
+	text := lookup.Text{SQL: b.of.Body, SearchPath: a.path, Variables: b, Source: true}
+	if b.of.Atomic {
+		text = lookup.BodyText(b.of, b)
+	}
+	around := a.names.Turn(text)
 	a.body, a.recursive, a.within = b, nil, append(a.within, b.of)
 	a.inlined++
 	defer func() {

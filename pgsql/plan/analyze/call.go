@@ -372,8 +372,8 @@ func (a *Analyzer) fillDefaults(fn *builtin.Function, args []tree.Expr, pos int)
 	return args
 }
 
-// CatalogPath is the search path of stored text: other names are qualified.
-var CatalogPath = []string{"pg_catalog"}
+// CatalogPath is the search path of stored text.
+var CatalogPath = lookup.CatalogPath
 
 // CatalogExpr analyzes an expression that is stored as text: a default, a check,
 // an index expression. Positions in it mean nothing to the client.

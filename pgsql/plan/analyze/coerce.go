@@ -196,6 +196,7 @@ func (b *Analyzer) foldConst(c *tree.Const, target types.OID, typmod int32, ctx 
 			err = builtin.CheckPatterns(v)
 		}
 		b.names.Check(c.Pos, err)
+		b.names.BindConstant(c.Pos, c.Val.Bytes, target, v)
 		if b.names.Options.Spelled != nil {
 			b.Literals = append(b.Literals, Literal{string(c.Val.Bytes), tree.Const{Base: as, Val: v.Clone()}})
 		}

@@ -382,11 +382,7 @@ func (d *dropper) dependents(r *catalog.Relation, name string) {
 	for _, v := range d.names.Catalog.ViewsOver(r.OID) {
 		d.depend(v, d.describe(v)+" depends on "+name)
 	}
-	for _, f := range d.names.Catalog.Functions() {
-		if slices.Contains(f.Names, catalog.Named{Class: catalog.PgClassOID, OID: r.OID}) {
-			d.dropDependentFunction(f, name)
-		}
-	}
+	d.bodiesNaming(name, catalog.PgClassOID, r.OID)
 	d.goWith(r)
 	for _, child := range d.names.Catalog.AllChildren(r.OID) {
 		if r.Key == nil {

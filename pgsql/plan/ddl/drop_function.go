@@ -53,7 +53,17 @@ func (d *dropper) bodyCalls(caller, f *catalog.Function) bool {
 	names := func(g *catalog.Function) bool {
 		return slices.Contains(caller.Names, catalog.Named{Class: catalog.PgProcOID, OID: uint32(g.OID)})
 	}
-	return names(f) && !slices.ContainsFunc(d.names.Catalog.FunctionsNamed(f.SchemaOID, f.Name), func(g *catalog.Function) bool { return g != f && names(g) })
+	rival := func(g *catalog.Function) bool { return g != f && names(g) }
+	return names(f) && (caller.Bound || !slices.ContainsFunc(d.names.Catalog.FunctionsNamed(f.SchemaOID, f.Name), rival))
+}
+
+// bodiesNaming notes the functions with BEGIN ATOMIC or RETURN whose bodies name an object.
+func (d *dropper) bodiesNaming(name string, class, oid uint32) {
+	for _, f := range d.names.Catalog.Functions() {
+		if slices.Contains(f.Names, catalog.Named{Class: class, OID: oid}) {
+			d.dropDependentFunction(f, name)
+		}
+	}
 }
 
 // users notes what has a text that uses something.
@@ -159,12 +169,13 @@ func (d *dropper) dropDependentFunction(f *catalog.Function, on string) {
 	d.dropFunction(f, text)
 }
 
-// functionsOfType notes the functions that have a type in their signature.
+// functionsOfType notes the functions that have a type in their signature, or are bound to it.
 func (d *dropper) functionsOfType(name string, is func(types.OID) bool) {
+	named := func(n catalog.Named) bool { return n.Class == catalog.PgTypeOID && is(types.OID(n.OID)) }
 	for _, f := range d.names.Catalog.Functions() {
-		if is(f.ResultType) || slices.ContainsFunc(f.ArgTypes, is) || slices.ContainsFunc(f.AllTypes, is) {
+		if is(f.ResultType) || slices.ContainsFunc(f.ArgTypes, is) || slices.ContainsFunc(f.AllTypes, is) || slices.ContainsFunc(f.Names, named) {
 			d.dropDependentFunction(f, name)
 		}
 	}
-	d.entitiesNeeding(name, func(n catalog.Named) bool { return n.Class == catalog.PgTypeOID && is(types.OID(n.OID)) })
+	d.entitiesNeeding(name, named)
 }

@@ -243,7 +243,9 @@ func (d *dropper) dropEntity(x *catalog.Entity) {
 		return
 	}
 	d.gone[x.OID] = true
-	switch name := d.printer().Describe(x); x.Class {
+	name := d.printer().Describe(x)
+	d.bodiesNaming(name, x.Class, x.OID)
+	switch x.Class {
 	case catalog.PgOperatorOID:
 		d.needing(name, catalog.Named{Class: x.Class, OID: x.OID})
 		d.users(name, func(text string) bool { return slices.Contains(catalog.UsedOperators(text), x.OID) })

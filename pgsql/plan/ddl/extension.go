@@ -108,6 +108,7 @@ func (d *dropper) dropExtension(x *catalog.Extension) {
 		name := "function " + d.signatureText(d.names.Catalog.Function(uint32(f.OID)))
 		d.sooner(at, func() {
 			d.needing(name, catalog.Named{Class: catalog.PgProcOID, OID: uint32(f.OID)})
+			d.bodiesNaming(name, catalog.PgProcOID, uint32(f.OID))
 			d.users(name, func(text string) bool { return slices.Contains(catalog.UsedFunctions(text), uint32(f.OID)) })
 			d.triggerUsers(name, func(t *catalog.Trigger) bool { return t.Function == uint32(f.OID) })
 		})
@@ -144,6 +145,7 @@ func (d *dropper) usersOfOperator(op *builtin.Operator, views map[uint32][]*buil
 			d.depend(r, d.describe(r)+" depends on "+name)
 		}
 	}
+	d.bodiesNaming(name, catalog.PgOperatorOID, uint32(op.OID))
 	mark := catalog.OperatorMark(op)
 	d.users(name, func(text string) bool { return strings.Contains(text, mark) })
 }

@@ -13,8 +13,9 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// CreateFunction plans CREATE FUNCTION and CREATE PROCEDURE. Its body is for the caller to check.
-func (d *Planner) CreateFunction(s *ast.CreateFunctionStmt) (*Change, *catalog.Function) {
+// CreateFunction plans CREATE FUNCTION and CREATE PROCEDURE. Its body is for the caller to check. bind gives the function one that is
+// written with RETURN or BEGIN ATOMIC, in a catalog that has the function.
+func (d *Planner) CreateFunction(s *ast.CreateFunctionStmt, bind func(*catalog.Function, *catalog.Catalog)) (*Change, *catalog.Function) {
 	rv := RangeVarOf(s.Name)
 	schema := d.schemaFor(rv.Schema, rv.Name, -1)
 	if lookup.IsTemporaryName(schema.Name) && !d.names.IsOwnTemporary(schema.Name) {
@@ -24,10 +25,18 @@ func (d *Planner) CreateFunction(s *ast.CreateFunctionStmt) (*Change, *catalog.F
 	if s.Replace {
 		d.keepBaseTypes(s, schema.OID, f)
 	}
-	if old := d.names.Catalog.FunctionWith(schema.OID, f.Name, f.ArgTypes); old != nil {
+	old := d.names.Catalog.FunctionWith(schema.OID, f.Name, f.ArgTypes)
+	if old != nil {
 		f = d.replaceFunction(s, old, f)
 	} else {
 		f = d.Edit.NewFunction(schema, f)
+	}
+	if f.Atomic {
+		f.Version = d.Edit.Version() // A call finds no function without one.
+		bind(f, d.Edit.Draft())
+	}
+	if old != nil {
+		d.redefineUsers(old)
 	}
 	return d.Finish(), f
 }
@@ -70,7 +79,6 @@ func (d *Planner) replaceFunction(s *ast.CreateFunctionStmt, old, f *catalog.Fun
 	owner, schema := old.Owner, old.SchemaOID
 	*changed = *f
 	changed.Function, changed.Owner, changed.SchemaOID = &call, owner, schema
-	d.redefineUsers(old)
 	return changed
 }
 
@@ -126,18 +134,29 @@ func (d *Planner) redefineUsers(f *catalog.Function) {
 	})
 }
 
-// mayTakeIn returns f and the functions in SQL that may have its body in theirs, since they have its name.
+// mayTakeIn returns f and the functions in SQL that may have its body in theirs, since they are bound to it or have its name.
 func (d *Planner) mayTakeIn(f *catalog.Function) map[uint32]bool {
 	found := map[uint32]bool{uint32(f.OID): true}
 	all := d.names.Catalog.Functions()
-	for names := []string{f.Name}; len(names) > 0; names = names[1:] {
+	for callees := []*catalog.Function{f}; len(callees) > 0; callees = callees[1:] {
 		for _, other := range all {
-			if other.Language == "sql" && !found[uint32(other.OID)] && strings.Contains(strings.ToLower(other.Body), strings.ToLower(names[0])) {
-				found[uint32(other.OID)], names = true, append(names, other.Name)
+			if other.Language == "sql" && !found[uint32(other.OID)] && d.mayCall(other, callees[0]) {
+				found[uint32(other.OID)], callees = true, append(callees, other)
 			}
 		}
 	}
 	return found
+}
+
+// mayCall tells whether the body of a function in SQL may call another function.
+func (d *Planner) mayCall(caller, f *catalog.Function) bool {
+	if !caller.Bound {
+		return strings.Contains(strings.ToLower(caller.Body), strings.ToLower(f.Name))
+	}
+	return slices.ContainsFunc(caller.Names, func(n catalog.Named) bool {
+		op := d.names.Catalog.Entity(n.OID)
+		return n.OID == uint32(f.OID) || op != nil && op.Operator() != nil && op.Operator().Function == uint32(f.OID)
+	})
 }
 
 // signatureText is the name of a function with the types of its arguments.

@@ -36,9 +36,6 @@ func (d *Planner) readFunction(s *ast.CreateFunctionStmt, owner uint32) *catalog
 	case !given["rows"] && f.ReturnsSet:
 		f.Rows = catalog.DefaultRows
 	}
-	if f.Atomic {
-		f.Body, f.Names = d.atomicText(f, s)
-	}
 	if !given["cost"] {
 		f.Cost = catalog.DefaultCost
 	}

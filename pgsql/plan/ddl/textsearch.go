@@ -197,7 +197,7 @@ func (d *Planner) checkUnindexed(changed ...*catalog.Entity) {
 	for _, o := range changed {
 		named := regexp.MustCompile(`(?i)(^|\W)` + regexp.QuoteMeta(o.Name) + `($|\W)`)
 		inBody := slices.ContainsFunc(d.names.Catalog.Functions(), func(f *catalog.Function) bool {
-			return named.MatchString(f.Body) || catalog.UsesTextSearch(f.Body, o.OID)
+			return named.MatchString(f.Body) || catalog.UsesTextSearch(f.Body, o.OID) || slices.Contains(f.Names, catalog.Named{Class: o.Class, OID: o.OID})
 		})
 		uses := func(text string) bool {
 			return catalog.UsesTextSearch(text, o.OID) || inBody && slices.ContainsFunc(catalog.UsedFunctions(text), hasBody)

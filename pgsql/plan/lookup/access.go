@@ -89,9 +89,9 @@ func (l *Names) Require(one acl.Rights, class, oid uint32) {
 	}
 }
 
-// enterSchema is for a name that a client has written.
+// enterSchema is for a name that a client has written. For a text of the catalog, that was checked when it was made.
 func (l *Names) enterSchema(name string, pos int) {
-	if s := l.Catalog.SchemaNamed(l.Options.SearchPath, name); s != nil && !l.stored() {
+	if s := l.Catalog.SchemaNamed(l.Options.SearchPath, name); s != nil && !l.stored() && l.Options.Body == nil {
 		if err := l.Lacks(acl.Usage, catalog.PgNamespaceOID, s.OID); err != nil {
 			l.Fail(pos, err)
 		}

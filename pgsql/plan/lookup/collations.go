@@ -11,13 +11,19 @@ import (
 
 // FindNamed returns the entity of a class that a name means, or nil.
 func (l *Names) FindNamed(class uint32, name []string, pos int) *catalog.Entity {
+	schema, last := splitName(name)
+	name = l.namesInBody(class, name)
 	if n := len(name); n > 1 {
 		if l.Catalog.SchemaNamed(l.Options.SearchPath, name[n-2]) == nil {
 			l.Failf(pos, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", name[n-2])
 		}
 		l.enterSchema(name[n-2], pos)
 	}
-	return l.UseNamed(l.Catalog.ResolveNamed(class, l.Options.SearchPath, name))
+	o := l.Catalog.ResolveNamed(class, l.Options.SearchPath, name)
+	if o != nil && o.Schema != 0 {
+		l.bind(class, schema, last, pos, o.OID, o.Schema)
+	}
+	return l.UseNamed(o)
 }
 
 // UseNamed records that the statement depends on an object, which may be nil, and returns it.

@@ -67,10 +67,12 @@ func (l *Names) declaredType(t *ast.TypeName, found *catalog.Type) types.OID {
 		l.unsupportedType(t, found)
 	}
 	n := UsedName{path: l.Options.SearchPath, name: found.Name, isType: true, OID: uint32(found.OID)}
-	if len(t.Names) > 1 {
-		n.schema = t.Names[0]
+	if names := l.namesInBody(catalog.PgTypeOID, t.Names); len(names) > 1 {
+		n.schema = names[0]
 		l.enterSchema(n.schema, t.Pos())
 	}
+	schema, name := splitName(t.Names)
+	l.bind(catalog.PgTypeOID, schema, name, t.Pos(), uint32(found.OID), found.Schema)
 	l.Found.Used = append(l.Found.Used, n)
 	l.UseType(found.OID)
 	return found.OID

@@ -20,7 +20,7 @@ func (l *Names) Operator(name ast.Operator, left, right types.OID, pos int) *bui
 	l.noteUnseen(name, left, right)
 	ops := l.operatorsNamed(name)
 	if op := typeconv.ExactOperator(ops, left, right); op != nil {
-		return l.usedOperator(op, pos)
+		return l.usedOperator(name, op, pos)
 	}
 	in := []types.OID{left, right}
 	if left == 0 {
@@ -42,14 +42,14 @@ func (l *Names) Operator(name ast.Operator, left, right types.OID, pos int) *bui
 	case 0:
 		l.operatorMissing(name, left, right, pos)
 	case 1:
-		return l.usedOperator(cands[0].Op, pos)
+		return l.usedOperator(name, cands[0].Op, pos)
 	}
 	best := typeconv.SelectCandidate(in, cands)
 	if best == nil {
 		l.Fail(pos, pgerr.New(pgerr.AmbiguousFunction, "operator is not unique: %s", typeconv.OperatorSignature(name, left, right, l.TypeText)).
 			WithHint("Could not choose a best candidate operator. You might need to add explicit type casts."))
 	}
-	return l.usedOperator(best.Op, pos)
+	return l.usedOperator(name, best.Op, pos)
 }
 
 func (l *Names) operatorMissing(name ast.Operator, left, right types.OID, pos int) {
@@ -153,6 +153,8 @@ func (l *Names) functionsNamed(names []string, pos int) []*builtin.Function {
 	}
 	if schema == "pg_catalog" {
 		return system
+	} else if l.Options.Body != nil {
+		return l.functionsInBody(system, schema, name)
 	}
 	n := UsedName{path: l.Options.SearchPath, schema: schema, name: name, isFunction: true}
 	if schema != "" && l.Schema(schema) == nil {
@@ -165,29 +167,30 @@ func (l *Names) functionsNamed(names []string, pos int) []*builtin.Function {
 		return system
 	}
 	var found []*builtin.Function
-	add := func(f *builtin.Function) {
-		if !slices.ContainsFunc(found, func(hides *builtin.Function) bool { return slices.Equal(l.signature(hides), l.signature(f)) }) {
-			found = append(found, f)
-		}
-	}
 	if !slices.Contains(n.schemas(), "pg_catalog") {
-		for _, f := range system {
-			add(f)
-		}
+		found = append(found, system...)
 	}
 	for _, schema := range n.schemas() {
 		if schema == "pg_catalog" {
-			for _, f := range system {
-				add(f)
-			}
+			found = append(found, system...)
 		}
 		if IsTemporaryName(schema) && n.schema == "" { // as in PostgreSQL it is not searched for functions
 			continue
 		}
 		if s := l.Schema(schema); s != nil {
 			for _, f := range l.FunctionsIn(s, name) {
-				add(asCalled(f))
+				found = append(found, asCalled(f))
 			}
+		}
+	}
+	return l.unhidden(found)
+}
+
+// unhidden leaves out the functions that take the same arguments as one before them.
+func (l *Names) unhidden(all []*builtin.Function) (found []*builtin.Function) {
+	for _, f := range all {
+		if !slices.ContainsFunc(found, func(hides *builtin.Function) bool { return slices.Equal(l.signature(hides), l.signature(f)) }) {
+			found = append(found, f)
 		}
 	}
 	return found
@@ -298,6 +301,8 @@ func (l *Names) chosen(c *typeconv.Candidate, call *ast.FuncCall) *typeconv.Cand
 		if l.Views == 0 && call.Pos() >= 0 {
 			l.Found.Calls = append(l.Found.Calls, Call{call.Pos(), f})
 		}
+		schema, name := splitName(call.Name)
+		l.bind(catalog.PgProcOID, schema, name, call.Pos(), uint32(f.OID), f.SchemaOID)
 		l.UseFunction(f)
 		c.Fn = l.withRow(f)
 	} else if f := *c.Fn; f.BySession && f.Result == types.RecordOID && !f.ReturnsSet {

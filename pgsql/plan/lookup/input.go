@@ -56,6 +56,19 @@ func (l *Names) catalogEnv() *types.Env {
 // regIn resolves the text of a regclass, regtype and the like against the
 // catalog of the plan: such constants are folded, as PostgreSQL folds them.
 func (l *Names) regIn(oid types.OID, name string) (int64, error) {
+	if found := l.constantInBody(oid, name); found != 0 {
+		l.Found.WholeSchema = true
+		return int64(found), nil
+	}
+	found, err := l.regInPath(oid, name)
+	if err == nil && catalog.ClassNamedBy(oid) != 0 {
+		l.bind(uint32(oid), "", name, -1, uint32(found), 0)
+	}
+	return found, err
+}
+
+// regInPath is regIn by the search path.
+func (l *Names) regInPath(oid types.OID, name string) (int64, error) {
 	parts, valid := catalog.ParseName(name)
 	var rv *ast.RangeVar
 	if oid == types.RegclassOID && valid {

@@ -99,12 +99,14 @@ func (n *UsedName) Find(cat *catalog.Catalog) *catalog.Relation {
 
 // lookUp returns the relation of that name, or nil.
 func (l *Names) lookUp(rv *ast.RangeVar) *catalog.Relation {
-	n := UsedName{path: l.Options.SearchPath, schema: rv.Schema, name: rv.Name}
+	n := UsedName{path: l.Options.SearchPath}
+	n.schema, n.name = l.inBody(catalog.PgClassOID, rv.Schema, rv.Name)
 	l.enterSchema(rv.Schema, rv.Pos())
 	r := meant(l, n.Find, func(r *catalog.Relation) *catalog.Relation { return l.Catalog.RelationByOID(r.OID) })
 	if r != nil {
 		n.OID = r.OID
 		l.Found.Used = append(l.Found.Used, n)
+		l.bind(catalog.PgClassOID, rv.Schema, rv.Name, rv.Pos(), r.OID, r.Schema)
 	}
 	return r
 }
@@ -138,6 +140,11 @@ type Options struct {
 	// Format is the format of the log that is in force. It decides what a statement may send to the log or store in
 	// the catalog. The zero value has no feature.
 	Format raftlog.Version
+
+	// Body, if not nil, is the function whose body with RETURN or BEGIN ATOMIC the text is. Its bindings say what names mean.
+	Body *catalog.Function
+	// Binder, if not nil, is told what the names in the text mean.
+	Binder *Binder
 
 	// Spelled, if not nil, gets the columns that each name, star and NATURAL JOIN stands for, by its node.
 	Spelled map[any][]string
@@ -204,13 +211,15 @@ type Text struct {
 	Variables  ast.Variables
 	Source     bool
 	Checker    uint32
+	Body       *catalog.Function
+	binder     *Binder
 	unseen     []string
 }
 
 // Turn goes to another text, and returns the one before.
 func (l *Names) Turn(to Text) (from Text) {
-	from = Text{l.SQL, l.Views, l.Options.SearchPath, l.Options.Variables, l.Source, l.Checker, l.unseen}
-	l.Checker, l.unseen = to.Checker, to.unseen
+	from = Text{l.SQL, l.Views, l.Options.SearchPath, l.Options.Variables, l.Source, l.Checker, l.Options.Body, l.Options.Binder, l.unseen}
+	l.Checker, l.Options.Body, l.Options.Binder, l.unseen = to.Checker, to.Body, to.binder, to.unseen
 	l.SQL, l.Views, l.Options.SearchPath, l.Options.Variables, l.Source = to.SQL, to.Views, to.SearchPath, to.Variables, to.Source
 	return from
 }

@@ -28,7 +28,7 @@ func (l *Names) operatorsNamed(name ast.Operator) []*builtin.Operator {
 		found = builtin.Operators(name.Name)
 	}
 	for _, op := range builtin.AddedOperators(name.Name) {
-		if x := l.Catalog.Extension(op.Extension); x != nil && l.sees(x, schema) {
+		if x := l.Catalog.Extension(op.Extension); x != nil && l.seesOperator(op, x, schema) {
 			found = append(slices.Clip(found), op)
 		}
 	}
@@ -41,7 +41,9 @@ func (l *Names) operatorsNamed(name ast.Operator) []*builtin.Operator {
 // DeclaredOperators returns the operators with a name that a schema declares, or for "" those of the search path, in its order.
 func (l *Names) DeclaredOperators(schema, name string) (found []*catalog.Entity) {
 	all := l.Catalog.EntitiesNamed(catalog.PgOperatorOID, name)
-	if len(all) == 0 {
+	if l.Options.Body != nil {
+		return l.operatorsInBody(all, schema, name)
+	} else if len(all) == 0 {
 		return nil
 	}
 	l.enterSchema(schema, -1)
@@ -60,16 +62,25 @@ func (l *Names) DeclaredOperators(schema, name string) (found []*catalog.Entity)
 // path hides the other.
 func (l *Names) withDeclared(found []*builtin.Operator, schema, name string) []*builtin.Operator {
 	for _, x := range l.DeclaredOperators(schema, name) {
-		op, path := l.Catalog.AnyOperator(x.OID), l.Options.SearchPath
+		op := l.Catalog.AnyOperator(x.OID)
 		switch at := slices.IndexFunc(found, func(other *builtin.Operator) bool { return other.Left == op.Left && other.Right == op.Right }); {
 		case at < 0:
 			found = append(slices.Clip(found), op)
-		case !found[at].Declared() && slices.Index(path, l.Catalog.SchemaByOID(x.Schema).Name) < slices.Index(path, "pg_catalog"):
+		case !found[at].Declared() && l.beforeSystem(x):
 			found = slices.Clone(found)
 			found[at] = op
 		}
 	}
 	return found
+}
+
+// beforeSystem tells whether a declared operator hides that of the system with the same operands.
+func (l *Names) beforeSystem(x *catalog.Entity) bool {
+	if f := l.Options.Body; f != nil {
+		return f.Bound // It would have no binding otherwise.
+	}
+	path := l.Options.SearchPath
+	return slices.Index(path, l.Catalog.SchemaByOID(x.Schema).Name) < slices.Index(path, "pg_catalog")
 }
 
 // OperatorOverDomains returns the operator that is declared for just these types, of which one is a domain, or nil.
@@ -83,7 +94,7 @@ func (l *Names) OperatorOverDomains(name ast.Operator, left, right types.OID) *b
 	}
 	for _, x := range l.DeclaredOperators(schema, name.Name) {
 		if has := x.Operator().Operands; (left == has[0] || left == types.UnknownOID && has[0] == right) && (right == has[1] || right == types.UnknownOID && has[1] == left) {
-			return l.usedOperator(l.Catalog.AnyOperator(x.OID), -1)
+			return l.usedOperator(name, l.Catalog.AnyOperator(x.OID), -1)
 		}
 	}
 	return nil
@@ -95,24 +106,49 @@ func (l *Names) DeclaredCast(source, target types.OID, ctx typeconv.Context) *ca
 	if k := l.storageCast(source, target); k != nil {
 		return k
 	}
-	x := l.Catalog.Cast(source, target)
-	if x == nil && ctx == typeconv.Explicit && types.IsIntegerCast(source, target) && !l.awaitsLaterDialect() {
+	x, k := l.createdCast(source, target)
+	if k == nil && ctx == typeconv.Explicit && types.IsIntegerCast(source, target) && !l.awaitsLaterDialect() {
 		return &catalog.Cast{Source: source, Target: target, Context: 'e', Method: 'b'} // as any later form, it gives way to a user's
 	}
-	if x == nil || l.stored() && typeconv.FindPathway(target, source, ctx) != typeconv.PathNone {
+	if k == nil || l.stored() && typeconv.FindPathway(target, source, ctx) != typeconv.PathNone {
 		return nil
 	}
-	k := x.Definition.(*catalog.Cast)
 	if k.Context != 'i' && ctx != typeconv.Explicit && (k.Context != 'a' || ctx != typeconv.Assignment) {
 		return nil
 	}
-	l.useEntity(x)
+	if x != nil {
+		l.useEntity(x)
+	}
+	l.bindUnnamed(catalog.CastBinding(k))
 	return k
+}
+
+// createdCast returns the cast that CREATE CAST has made between two types, or nil. One that a body is bound to needs no entity.
+func (l *Names) createdCast(source, target types.OID) (*catalog.Entity, *catalog.Cast) {
+	f := l.Options.Body
+	if f != nil && f.Bound {
+		return nil, boundCast(f, source, target)
+	}
+	x := l.Catalog.Cast(source, target)
+	if x == nil {
+		return nil, nil
+	}
+	k := x.Definition.(*catalog.Cast)
+	if f != nil && !l.trusts(catalog.PgProcOID, k.Function) {
+		return nil, nil
+	}
+	return x, k
+}
+
+// mayHaveCasts tells whether the text may use a cast that has been created.
+func (l *Names) mayHaveCasts() bool {
+	f := l.Options.Body
+	return l.Catalog.Overloads > 0 || f != nil && slices.ContainsFunc(f.Bindings, func(b catalog.Binding) bool { return b.Class == catalog.PgCastOID })
 }
 
 // matching returns the candidates that arguments of some types can be given to, also by casts that have been created.
 func (l *Names) matching(in []types.OID, all []typeconv.Candidate) []typeconv.Candidate {
-	if l.Catalog.Overloads == 0 {
+	if !l.mayHaveCasts() {
 		return typeconv.MatchArgTypes(in, all)
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(c typeconv.Candidate) bool {
@@ -130,6 +166,14 @@ func (l *Names) useEntity(x *catalog.Entity) {
 	if !slices.Contains(l.Found.Entities, x) {
 		l.Found.Entities = append(l.Found.Entities, x)
 	}
+}
+
+// seesOperator tells whether a name with the schema, "" for none, may mean an operator of an extension.
+func (l *Names) seesOperator(op *builtin.Operator, x *catalog.Extension, schema string) bool {
+	if l.Options.Body != nil {
+		return l.seesInBody(op, x, schema)
+	}
+	return l.sees(x, schema)
 }
 
 // sees tells whether what an extension owns is found by a name with the schema, "" for none. Texts
@@ -162,7 +206,8 @@ func (l *Names) noteUnseen(name ast.Operator, left, right types.OID) {
 }
 
 // usedOperator notes that the statement uses an operator.
-func (l *Names) usedOperator(op *builtin.Operator, pos int) *builtin.Operator {
+func (l *Names) usedOperator(name ast.Operator, op *builtin.Operator, pos int) *builtin.Operator {
+	l.bindOperator(name, op, pos)
 	if op.Declared() {
 		if l.useEntity(l.Catalog.Entity(uint32(op.OID))); op.Func == 0 {
 			l.Failf(pos, pgerr.UndefinedFunction, "operator is only a shell: %s", typeconv.OperatorSignature(ast.Operator{Name: op.Name}, op.Left, op.Right, l.TypeText))

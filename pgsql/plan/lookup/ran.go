@@ -43,6 +43,7 @@ func (l *Names) Schema(name string) *catalog.Schema {
 
 // DeclaredNamed returns the type that a schema declares under a name, which may be qualified, or nil.
 func (l *Names) DeclaredNamed(names []string) *catalog.Type {
+	names = l.namesInBody(catalog.PgTypeOID, names)
 	return meant(l, func(cat *catalog.Catalog) *catalog.Type {
 		if len(names) == 1 {
 			return cat.ResolveType(l.Options.SearchPath, names[0])

@@ -107,7 +107,7 @@ func (l *Names) lookupType(t *ast.TypeName) types.OID {
 				return bt.OID
 			}
 		}
-		if l.Schema(t.Names[0]) == nil {
+		if l.Schema(l.namesInBody(catalog.PgTypeOID, t.Names)[0]) == nil {
 			l.Failf(t.Pos(), pgerr.InvalidSchemaName, "schema \"%s\" does not exist", t.Names[0])
 		}
 		if t.Names[0] == "information_schema" {
