@@ -211,6 +211,7 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 	access.Need(acl.Select)
 	r.Access = access
 	r.Filter = c.Policies(r).Using(PolicySelect, false)
+	r.Alias = c.names.CalledAs(rv, r.Alias)
 	c.applyAlias(r, rv.Alias)
 	if text := c.names.SQL; c.prints && !c.sent && c.names.Views == 0 && rv.Pos() >= 0 && strings.HasPrefix(text[deparse.NameEnd(text, rv.Pos()):], deparse.MadeAlias) {
 		r.Aliased, r.Renames = false, 0

@@ -139,6 +139,7 @@ func (m Modifier) targetEntry(s *Scope, rv *ast.RangeVar, rel *catalog.Relation,
 	}
 	m.targets = append(append(m.targets, rel), r.Family...)
 	r.Target, r.Access = true, m.names.Access(rel)
+	r.Alias = m.names.CalledAs(rv, r.Alias)
 	m.applyAlias(r, rv.Alias)
 	return r
 }

@@ -92,7 +92,7 @@ func (m Modifier) openRelation(w *ast.WithClause, rv *ast.RangeVar, verb string)
 		m.NeedsExecutor = true
 	}
 	table.Owner, table.Target = &s.Level, true
-	table.Alias, table.Aliased = rel.Name, rv.Alias != nil
+	table.Alias, table.Aliased = m.names.CalledAs(rv, rel.Name), rv.Alias != nil
 	if rv.Alias != nil {
 		table.Alias = rv.Alias.Name
 	}
