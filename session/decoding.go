@@ -6,13 +6,12 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"strings"
 
 	"polyreme/logical/changes"
 	"polyreme/logical/plugins"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/parse/quote"
+	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -95,25 +94,27 @@ func (h *decodingHost) Matches(where string, table *changes.Relation, row []type
 		params[n] = row[column]
 	}
 	result, err := h.Run(h.ctx, q.statement, params, 0)
-	return err == nil && len(result.Rows) > 0, err
+	return err == nil && result.Rows[0][0].Bool(), err
 }
 
-// filterQuery makes a query that has a row if its parameters meet a condition. A row filter has nothing but columns and what is built in, so the
-// table need not be there any more.
-func (h *decodingHost) filterQuery(where string, table *changes.Relation) (q *filterQuery, err error) {
-	q = &filterQuery{}
-	var list []string
-	var params []types.OID
-	for i, c := range table.Columns {
-		if strings.Contains(where, quote.Ident(c.Name)) {
-			q.columns, params = append(q.columns, i), append(params, c.Type)
-			list = append(list, fmt.Sprintf("$%d AS %s", len(params), quote.Ident(c.Name)))
+// filterQuery makes the query that computes a condition. A row filter has nothing but columns and what is built in, so the table need not be
+// there any more. The stream of format 7 does not have the collations of columns, so they are those of the catalog while that has the table.
+func (h *decodingHost) filterQuery(where string, table *changes.Relation) (*filterQuery, error) {
+	cat, _ := h.Session.authority()
+	now := cat.RelationByOID(table.OID)
+	var columns []plan.FilterColumn
+	for _, c := range table.Columns {
+		column := plan.FilterColumn{Name: c.Name, Type: c.Type, Typmod: c.Typmod}
+		if now != nil && int(c.Num) <= len(now.Columns) {
+			column.Collation = plpgsql.ColumnOf(cat, now.Columns[c.Num-1]).Collation
 		}
+		columns = append(columns, column)
 	}
-	if q.statement, err = h.parsed("SELECT FROM (SELECT " + strings.Join(list, ", ") + ") AS changed WHERE " + where); err == nil {
-		q.statement.Params = params
+	f, err := plan.NewRowFilter(where, columns)
+	if err != nil {
+		return nil, err
 	}
-	return q, err
+	return &filterQuery{&plpgsql.Statement{Text: where, Raw: f.Raw, Params: f.Params}, f.Columns}, nil
 }
 
 // callSlots runs a function on slots that gives one value. known is false where the function is none.
