@@ -92,6 +92,9 @@ func matcher(cat *catalog.Catalog, c *catalog.Column, indexed bool) string {
 		types.DateOID, types.TimestampOID, types.TimestamptzOID,
 	}
 	switch declared := cat.TypeByOID(c.Type); {
+	case !indexed && declared != nil: // A cast to text could be a function of the type's owner, which must not run as the worker.
+		value := "$%d::" + plain((&catalog.Printer{Catalog: cat}).TypeName(c.Type, c.Typmod))
+		return name + " IS DISTINCT FROM NULL AND concat(" + name + ") = concat(" + value + ")"
 	case !indexed && !slices.Contains(exact, c.Type):
 		return name + "::text = $%d::" + plain((&catalog.Printer{Catalog: cat}).TypeName(c.Type, c.Typmod)) + "::text"
 	case declared != nil && declared.Extension != 0 && declared.Elem == 0: // Its operators are in its schema, which is in no search path.
