@@ -104,12 +104,16 @@ type Expr struct {
 	Varies bool
 	// Declared tells that the node calls a function of the schema, which runs statements of its own.
 	Declared bool
+	// Stable tells that this function is declared STABLE.
+	Stable bool
 	// Source is the number by which the planner knows how the node was written, for EXPLAIN, or 0.
 	Source int32
+	// Written is the number by which the planner's tests know a volatile call, or 0.
+	Written int32
 
-	reads            Slots
-	volatile, costly bool
-	size             int
+	reads                    Slots
+	volatile, costly, stable bool
+	size                     int
 }
 
 // sizeMax is where the count of nodes stops. Shared operands make trees that are far larger than their memory.
@@ -120,11 +124,11 @@ func New(x Expr) *Expr {
 	if x.Kind == Compare || x.Kind == In || x.Kind == InArray {
 		x.Args = withoutBlanks(x.Args)
 	}
-	x.reads, x.size = Slots{}, 1
+	x.reads, x.size, x.stable = Slots{}, 1, x.Stable
 	x.volatile, x.costly = x.Varies || x.Kind == Counter, x.Declared || x.Kind == Subquery || x.Kind == Lookup
 	for _, arg := range x.Args {
 		x.reads, x.size = x.reads.Union(arg.reads), min(x.size+arg.size, sizeMax)
-		x.volatile, x.costly = x.volatile || arg.volatile, x.costly || arg.costly
+		x.volatile, x.costly, x.stable = x.volatile || arg.volatile, x.costly || arg.costly, x.stable || arg.stable
 	}
 	switch {
 	case x.Kind == Let || x.Kind == AnyElement:
@@ -163,6 +167,9 @@ func (x *Expr) Invariant() bool { return !x.volatile && x.reads.Empty() }
 
 // Costly tells whether x runs a query or a function of the schema.
 func (x *Expr) Costly() bool { return x.costly }
+
+// CallsStable tells whether x calls a function of the schema that is declared STABLE, outside of sub-queries.
+func (x *Expr) CallsStable() bool { return x.stable }
 
 // Size counts the nodes of x.
 func (x *Expr) Size() int { return x.size }

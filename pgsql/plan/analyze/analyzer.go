@@ -31,6 +31,7 @@ type Analyzer struct {
 
 	recursive []*ast.CommonTableExpr // of WITH RECURSIVE, without the form of a recursive query
 
+	operands    operands
 	linkColumns map[*ast.SubLink]string // the names of the columns of scalar sub-queries
 
 	// The definition of a view has to know these.

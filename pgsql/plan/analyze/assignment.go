@@ -27,7 +27,7 @@ func (a *Analyzer) withPart(s *Scope, whole tree.Expr, t *ast.ResTarget, x tree.
 	} else if ok {
 		a.failf(t.Pos(), pgerr.FeatureNotSupported, "cannot set an array element to DEFAULT")
 	}
-	return partAssignment{Analyzer: a, scope: s, value: x, pos: t.Pos()}.into(whole, t.Name, t.Indirection)
+	return a.once(partAssignment{Analyzer: a, scope: s, value: x, pos: t.Pos()}.into(whole, t.Name, t.Indirection))
 }
 
 // assignedPart is what PL/pgSQL makes of such an assignment.

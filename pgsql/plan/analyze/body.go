@@ -72,8 +72,10 @@ func (a *Analyzer) declaredFunction(x *tree.Call) *catalog.Function {
 func (a *Analyzer) called(fn *builtin.Function) {
 	if fn.Volatility == 'v' {
 		a.names.MarkVolatile()
+		a.operands.calls++
 	} else if fn.ReadsByCall() {
 		a.names.Does(effect.ReadsByCalls)
+		a.operands.calls++
 	}
 	a.names.Does(fn.Effects)
 }

@@ -62,8 +62,9 @@ func (a *Analyzer) toComposite(x *tree.Row, target types.OID, ctx typeconv.Conte
 // toAncestor converts the row of a table to one of a table that it inherits from, by the names of the fields. (ConvertRowtypeExpr)
 func (a *Analyzer) toAncestor(x tree.Expr, target types.OID, ctx typeconv.Context) tree.Expr {
 	as := tree.Typed(target, -1, x.Position())
+	written := &tree.Cast{Base: as, X: x, Explicit: ctx == typeconv.Explicit, Implicit: ctx != typeconv.Explicit}
 	if a.prints {
-		return &tree.Cast{Base: as, X: x, Explicit: ctx == typeconv.Explicit, Implicit: ctx != typeconv.Explicit}
+		return written
 	}
 	own, _ := a.fields(x)
 	row, columns := &tree.Row{Base: as}, a.attributes(x.Type())
@@ -72,7 +73,7 @@ func (a *Analyzer) toAncestor(x tree.Expr, target types.OID, ctx typeconv.Contex
 		row.Args, row.Names = append(row.Args, own.Args[at]), append(row.Names, f.Name)
 	}
 	if missing := isMissing(own); missing != nil {
-		return &tree.Case{Base: as, Whens: []tree.When{{When: missing, Then: constant(target, types.Value{})}}, Else: row}
+		return a.once(spelledOut(x, written, &tree.Case{Base: as, Whens: []tree.When{{When: missing, Then: constant(target, types.Value{})}}, Else: row}))
 	}
 	return row
 }

@@ -96,7 +96,7 @@ func (a *Analyzer) belongsTo(value tree.Expr, domain types.OID) (all tree.Expr) 
 // The domain is 0 for other calls.
 func (a *Analyzer) testedDomain(call *tree.Call) (domain types.OID, valid, value tree.Expr) {
 	named, _ := call.Args[1].(*tree.Const)
-	if named == nil || named.Val.IsNull() || tree.IsVolatile(call.Args[0]) {
+	if named == nil || named.Val.IsNull() || call.Fn.ReturnsSet && tree.IsVolatile(call.Args[0]) { // no Let reaches across the arguments of a set
 		return 0, nil, nil
 	}
 	name, err := parse.ParseTypeName(string(named.Val.Bytes))

@@ -22,7 +22,11 @@ func (a *Analyzer) ExprIn(s *Scope, e ast.Expr, c Clause) tree.Expr {
 // expr analyzes an expression.
 func (a *Analyzer) expr(s *Scope, e ast.Expr) tree.Expr {
 	a.names.Enter(e.Pos())
+	calls := a.operands.calls
 	x := a.exprNode(s, e)
+	if a.operands.calls != calls {
+		x = a.once(x)
+	}
 	a.names.Leave()
 	return x
 }
@@ -33,9 +37,9 @@ func (a *Analyzer) exprNode(s *Scope, e ast.Expr) tree.Expr {
 		return a.constant(e)
 	case *ast.ColumnRef:
 		if e.Star {
-			return a.wholeRowRef(s, e)
+			return a.named(a.wholeRowRef(s, e))
 		}
-		return a.columnRef(s, e)
+		return a.named(a.columnRef(s, e))
 	case *ast.ParamRef:
 		if a.names.Options.Variables != nil {
 			return a.numbered(e)
@@ -275,7 +279,7 @@ func (a *Analyzer) nullTest(s *Scope, e *ast.NullTest) tree.Expr {
 	for _, f := range row.Args {
 		all.Args = append(all.Args, &tree.NullTest{Base: tree.TypedBool(e.Pos()), X: f, Not: e.Not})
 	}
-	return all
+	return spelledOut(row.Column, &tree.NullTest{Base: all.Base, X: x, Not: e.Not}, all)
 }
 
 // staysWhole tells whether x is a row that a query has as a whole, and the query is printed. Spelled out, it would depend on each of

@@ -46,7 +46,7 @@ func (a *Analyzer) hypothetical(s *Scope, e *ast.FuncCall, fn *builtin.Function,
 	count := func(condition tree.Expr, distinct ...tree.Expr) tree.Expr {
 		x := &tree.Aggregate{
 			Base: tree.Typed(types.Int8OID, -1, e.Pos()), Fn: countFunction(len(distinct)), Args: distinct,
-			Star: len(distinct) == 0, Distinct: len(distinct) > 0, Filter: tree.Both(condition, filter),
+			Star: len(distinct) == 0, Distinct: len(distinct) > 0, Filter: a.once(tree.Both(condition, filter)),
 		}
 		a.noSets(s, x, "aggregate function")
 		a.placeAggregate(s, x)

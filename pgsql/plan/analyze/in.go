@@ -19,15 +19,18 @@ func (a *Analyzer) in(s *Scope, e *ast.InExpr) tree.Expr {
 			list[i] = a.coerceOperand(list[i], left.Type(), e.Pos())
 		}
 	}
-	if row, ok := left.(*tree.Row); ok {
-		return a.rowIn(row, list, e)
-	}
 	name := ast.Operator{Name: "="}
 	if e.Not {
 		name.Name = "<>"
 	}
-	// Items that read no column of this query get their common type, also where others do.
+	if array := a.arrayOfRows(left, list); array != nil {
+		return a.overElements(left, array, &ast.ScalarArrayExpr{At: e.At, Op: name, All: e.Not})
+	}
 	ofThisQuery := func(x tree.Expr) bool { return s != nil && tree.ReadsOwner(x, &s.Level) }
+	if _, ok := left.(*tree.Row); ok {
+		return a.rowIn(leftOperands(left, list, types.IsComposite(left.Type()), ofThisQuery), list, e)
+	}
+	// Items that read no column of this query get their common type, also where others do.
 	oid := a.listType(left, slices.DeleteFunc(slices.Clone(list), ofThisQuery))
 	for i := range list {
 		if oid != 0 && !ofThisQuery(list[i]) {
@@ -53,13 +56,36 @@ func (a *Analyzer) in(s *Scope, e *ast.InExpr) tree.Expr {
 	if e.Not {
 		x.Kind = tree.And
 	}
-	for _, item := range list {
-		x.Args = append(x.Args, a.makeOp(name, left, item, e.Pos()))
+	for i, left := range leftOperands(left, list, oid != 0 || types.IsComposite(left.Type()), ofThisQuery) {
+		x.Args = append(x.Args, a.makeOp(name, left, list[i], e.Pos()))
 	}
 	if len(x.Args) == 1 {
 		return x.Args[0]
 	}
 	return x
+}
+
+// arrayOfRows returns the array of the items of IN where a definition compares a varying row with them, and else nil. The text of a
+// chain of OR would have that row for each item.
+func (a *Analyzer) arrayOfRows(left tree.Expr, items []tree.Expr) tree.Expr {
+	oid := left.Type()
+	if !a.names.Options.ChangesSchema || a.prints || !types.IsComposite(oid) || len(items) < 2 || !tree.Varies(left) ||
+		slices.ContainsFunc(items, func(x tree.Expr) bool { return x.Type() != oid || tree.ContainsVar(x) }) {
+		return nil
+	}
+	return &tree.Array{Base: tree.Typed(a.names.ArrayType(oid, -1), -1, -1), Elem: oid, Elems: items}
+}
+
+// leftOperands returns the left operand of IN for each item. PostgreSQL computes it once for all items that it makes an array of, and
+// again for each other item. asArray tells that there is such an array, which has the items that read no column of the query.
+func leftOperands(left tree.Expr, items []tree.Expr, asArray bool, ofThisQuery func(tree.Expr) bool) []tree.Expr {
+	lefts, varies := slices.Repeat([]tree.Expr{left}, len(items)), tree.Varies(left)
+	for i, item := range items {
+		if varies && (!asArray || ofThisQuery(item)) {
+			lefts[i] = tree.Again(left)
+		}
+	}
+	return lefts
 }
 
 // listType is the type of the elements where items of IN make an array, else 0.
@@ -77,20 +103,20 @@ func (a *Analyzer) listType(left tree.Expr, items []tree.Expr) types.OID {
 	return oid
 }
 
-// between is x BETWEEN low AND high, as the two comparisons that it stands for.
+// between is x BETWEEN low AND high, as the two comparisons that it stands for. As in PostgreSQL, each of them computes its operands.
 func (a *Analyzer) between(s *Scope, e *ast.BetweenExpr) tree.Expr {
 	x := a.expr(s, e.X)
 	low, high := a.expr(s, e.Low), a.expr(s, e.High)
 	within := func(low, high tree.Expr) tree.Expr {
 		return &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.And, Args: []tree.Expr{
-			a.makeOp(ast.Operator{Name: ">="}, x, low, e.Pos()),
-			a.makeOp(ast.Operator{Name: "<="}, x, high, e.Pos()),
+			a.makeOp(ast.Operator{Name: ">="}, tree.Again(x), tree.Again(low), e.Pos()),
+			a.makeOp(ast.Operator{Name: "<="}, tree.Again(x), tree.Again(high), e.Pos()),
 		}}
 	}
 	outside := func(low, high tree.Expr) tree.Expr {
 		return &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.Or, Args: []tree.Expr{
-			a.makeOp(ast.Operator{Name: "<"}, x, low, e.Pos()),
-			a.makeOp(ast.Operator{Name: ">"}, x, high, e.Pos()),
+			a.makeOp(ast.Operator{Name: "<"}, tree.Again(x), tree.Again(low), e.Pos()),
+			a.makeOp(ast.Operator{Name: ">"}, tree.Again(x), tree.Again(high), e.Pos()),
 		}}
 	}
 	switch {

@@ -114,17 +114,8 @@ func (a *Analyzer) fieldOrder(op string, left, right []tree.Expr, pos int) tree.
 		return a.makeOp(ast.Operator{Name: op}, left[0], right[0], pos)
 	}
 	before := a.makeOp(ast.Operator{Name: op[:1]}, left[0], right[0], pos)
-	equal := a.equalFields(left[0], right[0], pos)
+	equal := a.makeOp(ast.Operator{Name: "="}, left[0], right[0], pos)
 	return &tree.Bool{Base: tree.TypedBool(pos), Kind: tree.Or, Args: []tree.Expr{before, tree.Both(equal, a.fieldOrder(op, left[1:], right[1:], pos))}}
-}
-
-// equalFields is the equality in such a comparison, which computes its operands a second time.
-func (a *Analyzer) equalFields(left, right tree.Expr, pos int) tree.Expr {
-	equal := a.makeOp(ast.Operator{Name: "="}, left, right, pos)
-	if tree.IsVolatile(equal) {
-		a.fail(pos, pgerr.Unsupported("this comparison of rows is not supported over volatile functions").WithHint("Call them in a sub-query."))
-	}
-	return equal
 }
 
 // linkOrder finds the equalities that the ordering of a row and those of a sub-query needs, unless SQLite can compare them as rows.
@@ -134,7 +125,7 @@ func (a *Analyzer) linkOrder(link *tree.SubLink, pos int) {
 		return
 	}
 	for i, test := range link.Tests[:len(link.Tests)-1] {
-		equal, ok := a.equalFields(test, link.Compared[i], pos).(*tree.Op)
+		equal, ok := a.makeOp(ast.Operator{Name: "="}, test, link.Compared[i], pos).(*tree.Op)
 		if !ok || link.Ops[i].Declared() {
 			a.fail(pos, pgerr.Unsupported("this comparison of rows is not supported").WithHint("Compare their fields one by one."))
 		}
@@ -167,11 +158,11 @@ func (a *Analyzer) linkTests(link *tree.SubLink, name ast.Operator, left []tree.
 	}
 }
 
-// rowIn is row [NOT] IN (list).
-func (a *Analyzer) rowIn(row *tree.Row, list []tree.Expr, e *ast.InExpr) tree.Expr {
+// rowIn is row [NOT] IN (list). rows has that row for each item.
+func (a *Analyzer) rowIn(rows, list []tree.Expr, e *ast.InExpr) tree.Expr {
 	x := &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.Or}
-	for _, item := range list {
-		x.Args = append(x.Args, a.makeOp(ast.Operator{Name: "="}, row, item, e.Pos()))
+	for i, item := range list {
+		x.Args = append(x.Args, a.makeOp(ast.Operator{Name: "="}, rows[i], item, e.Pos()))
 	}
 	var result tree.Expr = x
 	if len(x.Args) == 1 {

@@ -18,7 +18,7 @@ func (a *Analyzer) rowComparison(s *Scope, e *ast.BinaryExpr) tree.Expr {
 		left, right := a.exprList(s, l.Args), a.exprList(s, r.Args)
 		x := a.compareRows(e.Op, left, right, e.Pos())
 		ofColumn := s.clause == InGenerated || s.clause == InDefault || a.names.Views > 0 && s.Query == nil // a stored one may be printed anew
-		if _, spelled := x.(*tree.Bool); spelled && ofColumn {
+		if _, spelled := x.(*tree.Bool); spelled && (ofColumn || a.names.Options.ChangesSchema && tree.Varies(x)) {
 			return a.shownAsRows(x, e, left, right)
 		}
 		return x
@@ -31,7 +31,8 @@ func (a *Analyzer) rowComparison(s *Scope, e *ast.BinaryExpr) tree.Expr {
 }
 
 // shownAsRows has the catalog keep an ordering of rows as that, where x spells it out. PostgreSQL computes the constant parts of a
-// generated column before it knows their collations, and could not restore a comparison of two constant fields.
+// generated column before it knows their collations, and could not restore a comparison of two constant fields. The text of a
+// varying field would be there twice.
 func (a *Analyzer) shownAsRows(x tree.Expr, e *ast.BinaryExpr, left, right []tree.Expr) tree.Expr {
 	if len(left) == 1 || e.Op.Name == "=" || e.Op.Name == "<>" {
 		return x

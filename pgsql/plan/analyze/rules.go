@@ -441,6 +441,7 @@ func (a *Analyzer) action(of modification, rule *catalog.Relation, n int) (done 
 				t.X = a.returnedByAction(t.X, row, done, n == 1, column)
 			}
 		}
+		t.X = a.substituted(t.X)
 		*done.returning() = append(*done.returning(), t)
 	}
 	return done

@@ -132,7 +132,7 @@ func (it *Item) column(i, pos int) tree.Expr {
 
 func (it *Item) expr(i, pos int) tree.Expr {
 	if it.Entry == nil {
-		return it.cols[i].x
+		return tree.Again(it.cols[i].x) // as in PostgreSQL, the column of a view that is written to is computed for each use
 	}
 	x := tree.NewVar(it.Entry, i, pos)
 	if c := &it.Entry.Columns[i]; c.Shown != "" {

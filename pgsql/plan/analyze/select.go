@@ -207,7 +207,11 @@ func (a *Analyzer) expandRow(s *Scope, e *ast.IndirectionExpr) []tree.Target {
 	if !ok {
 		a.failf(e.Pos(), pgerr.WrongObjectType, "type %s is not composite", a.names.TypeText(x.Type()))
 	}
-	return fieldsOf(row)
+	fields := fieldsOf(row)
+	for i := range fields { // PostgreSQL computes the row for each field, too
+		fields[i].X = tree.Again(fields[i].X)
+	}
+	return fields
 }
 
 func fieldsOf(row *tree.Row) []tree.Target {

@@ -91,7 +91,11 @@ func (a *Analyzer) quantifiedSubLink(s *Scope, e *ast.SubLink) tree.Expr {
 // scalarArray is x op ANY|ALL (array).
 func (a *Analyzer) scalarArray(s *Scope, e *ast.ScalarArrayExpr) tree.Expr {
 	left := a.expr(s, e.Left)
-	array := a.expr(s, e.Right)
+	return a.overElements(left, a.expr(s, e.Right), e)
+}
+
+// overElements is scalarArray for operands that have been analyzed.
+func (a *Analyzer) overElements(left, array tree.Expr, e *ast.ScalarArrayExpr) tree.Expr {
 	if array.Type() == types.UnknownOID && !tree.IsNullConst(array) || tree.IsNullConst(array) {
 		// An untyped literal or parameter: the array of the left type.
 		elem := left.Type()

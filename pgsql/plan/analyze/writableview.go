@@ -133,12 +133,13 @@ func (m Modifier) table(r *tree.Entry, verb string, checked bool, t *written) (t
 		var of []itemColumn
 		var also tree.Expr
 		table, of, also = m.table(table, verb, checked || view.View.Check == 'c', t)
-		inner = tree.Substitute(func(y tree.Expr) tree.Expr {
+		overTable := tree.Substitute(func(y tree.Expr) tree.Expr {
 			if v, ok := y.(*tree.Var); ok && v.Entry == below {
 				return of[v.Col].x
 			}
 			return nil
-		}).In
+		})
+		inner = func(x tree.Expr) tree.Expr { return m.substituted(overTable.In(x)) }
 		shown = tree.Behind(also, inner(shown))
 	}
 	if q.Where != nil && (checked || view.View.Check != 0) {

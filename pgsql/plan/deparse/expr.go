@@ -157,6 +157,8 @@ func (p *deparser) rare(x tree.Expr) {
 	switch x := x.(type) {
 	case *tree.Param:
 		p.parameter(x)
+	case *tree.Let:
+		p.expr(x.X, true)
 	case *tree.GroupingCall:
 		p.s("GROUPING(")
 		p.list(x.Args, true)

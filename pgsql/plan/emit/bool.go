@@ -96,7 +96,7 @@ func mayFail(x tree.Expr) bool {
 // testsOperands tells whether those of a condition are conditions, too.
 func testsOperands(x tree.Expr) bool {
 	switch x := x.(type) {
-	case *tree.Bool, *tree.BoolTest, *tree.Argument:
+	case *tree.Bool, *tree.BoolTest, *tree.Argument, *tree.Let:
 		return true
 	case *tree.Call:
 		return x.Body != nil

@@ -119,6 +119,8 @@ func (e *emitter) rareExpr(x tree.Expr) {
 		e.distinct(x)
 	case *tree.NullIf:
 		e.nullIf(x)
+	case *tree.Let:
+		e.let(x)
 	case *tree.CaseTest:
 		e.expr(x.Of.Arg)
 	case *tree.Argument:

@@ -41,26 +41,63 @@ func (e *emitter) volatileFirst(x tree.Expr) bool {
 	if first == nil || e.anchor == nil {
 		return false
 	}
-	values, over := e.common.NewEntry(nil, tree.SubqueryEntry), x.Copied()
+	operands := make([]tree.Expr, len(first))
 	for n, i := range first {
-		operand := over.Operand(i)
-		values.Columns = append(values.Columns, tree.Column{OID: (*operand).Type(), Typmod: (*operand).Mod(), Collation: e.common.Collations.OfColumn(*operand)})
-		*operand = tree.NewVar(values, n, -1)
+		operands[n] = *x.Operand(i)
+	}
+	e.computedFirst(operands, func(values *tree.Entry) tree.Expr {
+		over := x.Copied()
+		for n, i := range first {
+			*over.Operand(i) = tree.NewVar(values, n, -1)
+		}
+		return over
+	})
+	return true
+}
+
+// computedFirst writes some operands as the columns of an entry, and the expression that over makes of these.
+func (e *emitter) computedFirst(operands []tree.Expr, over func(values *tree.Entry) tree.Expr) {
+	values := e.common.NewEntry(nil, tree.SubqueryEntry)
+	for _, x := range operands {
+		values.Columns = append(values.Columns, tree.Column{OID: x.Type(), Typmod: x.Mod(), Collation: e.common.Collations.OfColumn(x)})
 	}
 	e.s("(SELECT ")
-	e.expr(over)
+	e.expr(over(values))
 	e.s(" FROM (SELECT ")
-	for n, i := range first {
-		e.expr(*x.Operand(i))
+	for n, x := range operands {
+		e.expr(x)
 		e.s(" AS ")
 		e.columnName(values, n)
 		e.s(", ")
 	}
-	e.expr(e.anchor)
+	if e.anchor != nil {
+		e.expr(e.anchor)
+	} else { // it is a row of VALUES
+		e.s("NULL")
+	}
 	e.s(" AS anchor) AS ")
 	e.alias(values)
 	e.s(")")
-	return true
+}
+
+// let writes the volatile values of x first. In a check and in an index no sub-query is allowed, so there they stand in all their places.
+func (e *emitter) let(x *tree.Let) {
+	at := slices.IndexFunc(x.Values, tree.IsVolatile)
+	if at < 0 || e.single() && e.place != InColumn {
+		e.expr(x.X)
+		return
+	}
+	if e.single() {
+		defer e.anchored(&rawExpr{write: func(e *emitter) { e.s("rowid") }})()
+	}
+	e.computedFirst(x.Values[at:at+1], func(values *tree.Entry) tree.Expr {
+		return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
+			if y != x.Values[at] {
+				return nil
+			}
+			return tree.NewVar(values, 0, -1)
+		})
+	})
 }
 
 // encloses tells whether the operands of x may be written within a sub-query.

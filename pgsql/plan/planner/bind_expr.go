@@ -38,9 +38,9 @@ func (p *planner) bindAll(xs []tree.Expr) []*expr.Expr {
 // bind turns an expression of the tree into one of the executor.
 func (p *planner) bind(x tree.Expr) *expr.Expr {
 	p.Common.Check()
-	y := p.groupKey(x)
-	if len(p.shared) > 0 && p.shared[x] != nil {
-		y = p.shared[x]
+	y := p.shared[x]
+	if y == nil {
+		y = p.groupKey(x)
 	}
 	if op, is := x.(*tree.Op); is && y == nil {
 		y = p.bindContainment(op)
@@ -96,7 +96,9 @@ func (p *planner) bindNode(x tree.Expr) *expr.Expr {
 		if x.Body != nil {
 			return p.bindBody(x)
 		}
-		return p.expand(expr.Template{SQL: x.Fn.SQL, Args: p.bindArguments(x, x.Fn, x.Args), Result: x.OID, Variadic: x.Variadic}, x.Fn)
+		return p.numbered(x, p.expand(expr.Template{SQL: x.Fn.SQL, Args: p.bindArguments(x, x.Fn, x.Args), Result: x.OID, Variadic: x.Variadic}, x.Fn))
+	case *tree.Let:
+		return p.bindLet(x, 0)
 	case *tree.Template:
 		if x.SQL == builtin.FoldResult {
 			return p.bindFoldResult(x)
@@ -208,6 +210,7 @@ func (p *planner) completion(fn *builtin.Function) func(*expr.Expr) {
 	return func(x *expr.Expr) {
 		if x.Declared = x.Name == builtin.DeclaredCall; fn != nil {
 			x.Varies = fn.Volatility == 'v' || p.Common.Configures && fn.Name == "current_setting"
+			x.Stable = x.Declared && fn.Volatility == 's'
 		}
 		if x.Varies || x.Declared || fn != nil && (fn.BySession || fn.Effects != 0) {
 			p.Parallel = false
@@ -490,15 +493,23 @@ type body struct {
 	// counter has another value for each call of a volatile function. The volatile calls in its sub-queries read it, so these
 	// sub-queries run again for each call, even if they read no argument.
 	counter expr.Slot
+	// outermost is the call in the statement itself that has led to this body.
+	outermost *tree.Call
 }
 
 func (p *planner) bindBody(x *tree.Call) *expr.Expr {
-	b := &body{args: p.bindArguments(x, x.Fn, x.Args), fields: make([][]*expr.Expr, len(x.Args))}
+	b := &body{fields: make([][]*expr.Expr, len(x.Args)), outermost: x}
+	if p.body != nil {
+		b.outermost = p.body.outermost
+	}
+	return p.withArguments(x, b, func() *expr.Expr { return p.bindBodyOver(x, b) })
+}
+
+// bindBodyOver binds the body of a call whose arguments have been bound.
+func (p *planner) bindBodyOver(x *tree.Call, b *body) *expr.Expr {
 	var shared []int
 	for i, uses := range x.Uses() {
-		if row, ok := x.Args[i].(*tree.Row); ok {
-			b.fields[i] = p.bindAll(row.Args)
-		} else if uses > 1 || x.Strict || b.args[i].Volatile() && tree.HasQuery(x.Body) {
+		if _, isRow := x.Args[i].(*tree.Row); !isRow && (uses > 1 || x.Strict || b.args[i].Volatile() && tree.HasQuery(x.Body)) {
 			shared = append(shared, i)
 		}
 	}

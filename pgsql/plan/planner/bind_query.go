@@ -20,7 +20,8 @@ type binder struct {
 	levels   []*level           // of the queries that are being bound, the outermost first
 	inScope  map[*tree.CTE]bool // those of the queries that are being bound
 	cases    map[*tree.Case]*expr.Expr
-	shared   map[tree.Expr]*expr.Expr // the sub-queries that several assignments have in common
+	shared   map[tree.Expr]*expr.Expr // the values of Lets, and the sub-queries that several assignments have in common
+	calls    map[writtenCall]int32    // see numbered
 	compared []*expr.Expr             // the columns of the sub-query whose comparison is being bound
 	body     *body                    // of the function that is being bound in the place of its call, or nil
 	inverted bool                     // a table has an inverted index
@@ -134,8 +135,13 @@ func (p *planner) bindRest(l *level, rows relation) selection {
 	sets := p.bindSets(l, q.SetCallsAfterGrouping())
 	having := expr.Conjuncts(p.bindOrNil(q.Having))
 	s := selection{query: q}
-	for _, t := range q.Targets {
-		s.targets = append(s.targets, p.bind(t.X))
+	var fields []int // of rows among the targets, which are volatile: they are taken from these rows afterwards
+	for i, t := range q.Targets {
+		if t.FieldOf > 0 && tree.IsVolatile(t.X) {
+			s.targets, fields = append(s.targets, expr.Null), append(fields, i)
+		} else {
+			s.targets = append(s.targets, p.bind(t.X))
+		}
 	}
 	// The keys of ORDER BY and DISTINCT ON are targets, or else are put behind these.
 	place := func(x tree.Expr, target int) int {
@@ -162,6 +168,10 @@ func (p *planner) bindRest(l *level, rows relation) selection {
 	}
 	s.rows = p.addWindows(l, beforeWindows.over(rows))
 	p.arrange(&s, places, sets)
+	for _, i := range fields {
+		t := q.Targets[i]
+		s.targets[i] = call("row_field", t.X.Type(), s.targets[t.FieldOf-1], integer(int64(t.Field)))
+	}
 	return s
 }
 

@@ -135,7 +135,10 @@ func (p *planner) compareWithRow(x *tree.SubLink, left []*expr.Expr, rows relati
 	for i := range fields {
 		fields[i] = p.subquery(exec.Only, rows, columns[i], columns[i].Type)
 	}
-	return p.comparisonWith(x, left, fields)
+	if x.Equals == nil {
+		return p.comparisonWith(x, left, fields)
+	}
+	return p.shareAll(left, func(left []*expr.Expr) *expr.Expr { return p.comparisonWith(x, left, fields) }) // each is compared twice
 }
 
 // comparisonWith binds the comparison of some values with the columns of a sub-query.

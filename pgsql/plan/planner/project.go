@@ -118,6 +118,7 @@ func (r *project) over(p *planner, in *path) *path {
 		for _, i := range computed {
 			need = need.Union(r.values[i].Reads())
 		}
+		assertOnce(r.values...)
 		p.noteValues(r.slots, r.values)
 		s := in.build(need)
 		if computed == nil {

@@ -50,7 +50,7 @@ func (p *planner) noteSource(x tree.Expr, y *expr.Expr) *expr.Expr {
 		return y
 	}
 	switch x := x.(type) {
-	case *tree.Var, *tree.Param, *tree.Argument, *tree.CaseTest, *tree.SubVar, *tree.SubLink:
+	case *tree.Var, *tree.Param, *tree.Argument, *tree.CaseTest, *tree.SubVar, *tree.SubLink, *tree.Let:
 		return y
 	case *tree.Aggregate, *tree.WindowCall:
 		if p.showing.values[y.Slot] == nil {

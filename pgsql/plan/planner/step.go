@@ -78,6 +78,7 @@ func (s *step) dependence(xs ...*expr.Expr) exec.Dependence {
 // compiling notes that the operator computes some expressions. The function that it returns follows their compilation, and
 // has the step show their sub-queries.
 func (s *step) compiling(xs ...*expr.Expr) (done func()) {
+	assertOnce(xs...)
 	for _, x := range xs {
 		s.reads, s.volatile = s.reads.Union(x.Reads()), s.volatile || x.Volatile()
 		s.noteReads(x.Reads())

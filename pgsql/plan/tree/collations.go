@@ -118,6 +118,8 @@ func (k *Collations) of(x Expr) Derived {
 	case *SubVar:
 		own.OID = cmp.Or(x.Collation, own.OID)
 		return own
+	case *Let:
+		return k.Of(x.X)
 	case *CaseTest:
 		return k.Of(x.Of.Arg).AsColumn()
 	case *FieldSelect:

@@ -24,6 +24,8 @@ func DomainOf(x Expr) types.OID {
 		return x.Fn.Domain
 	case *Collate:
 		return DomainOf(x.X)
+	case *Let:
+		return DomainOf(x.X)
 	case *Choice:
 		return domainOfAll(x.Args)
 	case *Case:

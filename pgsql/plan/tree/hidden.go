@@ -22,7 +22,7 @@ func ExposeFields(cols []Column, q *Query) []Column {
 			cols[i].Fields = append(cols[i].Fields, len(cols))
 			cols[i].Names = append(cols[i].Names, FieldName(row, k))
 			cols = append(cols, Column{OID: f.Type(), Typmod: f.Mod(), Hidden: true})
-			q.Targets = append(q.Targets, Target{X: f, Hidden: true})
+			q.Targets = append(q.Targets, Target{X: f, Hidden: true, FieldOf: i + 1, Field: k})
 		}
 	}
 	return cols

@@ -77,6 +77,8 @@ func (n nullRow) prevents(x Expr, outcome bool) bool {
 			return slices.ContainsFunc(x.Args, func(arg Expr) bool { return n.prevents(arg, outcome) })
 		}
 		return !slices.ContainsFunc(x.Args, func(arg Expr) bool { return !n.prevents(arg, outcome) && !(outcome && NeverTrue(arg)) })
+	case *Let:
+		return n.prevents(x.X, outcome)
 	case *NullTest:
 		return x.Not == outcome && n.nullifies(x.X)
 	case *BoolTest:

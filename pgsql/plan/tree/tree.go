@@ -416,6 +416,8 @@ type Target struct {
 	Name   string
 	Junk   bool
 	Hidden bool // a field of a row among the targets: for the query around it
+	// FieldOf is the number of that row's target, from 1 on, and Field that of the field, from 0 on.
+	FieldOf, Field int
 }
 
 // Level is a level of queries: what the entries of a FROM clause, and aggregates, belong to.

@@ -113,6 +113,12 @@ func Rewrite(x Expr, f func(Expr) Expr) Expr {
 		return x
 	case *Case:
 		return rewriteCase(x, f)
+	case *Let:
+		return rewriteShared(x, x.Values, f)
+	case *Row:
+		if Varies(x.Column) {
+			return rewriteShared(x, []Expr{x.Column}, f)
+		}
 	}
 	return rewriteOperands(x.Copied(), f)
 }
