@@ -42,6 +42,11 @@ func (a *Analyzer) sortsBefore(keys []tree.SortKey, row []tree.Expr) (before, eq
 // directSQL marks a direct argument within the FILTER that a hypothetical-set aggregate becomes: it is a value of the group, not of a row.
 const directSQL = "( $1 )"
 
+func isDirect(x tree.Expr) bool {
+	t, ok := x.(*tree.Template)
+	return ok && t.SQL == directSQL
+}
+
 func direct(x tree.Expr) tree.Expr {
 	return &tree.Template{Base: tree.Typed(x.Type(), x.Mod(), x.Position()), SQL: directSQL, Args: []tree.Expr{x}}
 }

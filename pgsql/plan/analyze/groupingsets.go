@@ -120,6 +120,10 @@ func (c *selection) spreadGroupingSets(distinct bool) {
 		}
 		return
 	}
+	if g.inputVaries() {
+		g.keepInput()
+		g.group = slices.Clone(q.Group)
+	}
 	var there tree.Expr
 	if len(q.From) > 0 && slices.ContainsFunc(g.sets, func(set groupingSet) bool { return len(set) == 0 }) {
 		there = g.presence()
@@ -303,8 +307,8 @@ func (g *spreading) withDirectSets(x *tree.Aggregate) tree.Expr {
 		call.Direct[i] = tree.Rewrite(arg, g.withSets)
 	}
 	call.Filter = tree.Rewrite(call.Filter, func(y tree.Expr) tree.Expr {
-		if t, ok := y.(*tree.Template); ok && t.SQL == directSQL {
-			return tree.Rewrite(t.Args[0], g.withSets)
+		if isDirect(y) {
+			return tree.Rewrite(*y.Operand(0), g.withSets)
 		}
 		return nil
 	})
