@@ -21,6 +21,7 @@ type Compiler struct {
 	Interrupt func()
 	tests     map[*Expr]Test // all partitions of a table have the same conditions
 	constant  bool           // what is being compiled is computed only once anyway
+	eachRow   bool           // see ForEachRow
 }
 
 // NewSlots returns the first of so many slots that nothing uses yet.
@@ -60,7 +61,19 @@ func (c *Compiler) Eval(x *Expr) Eval {
 
 // cached tells whether the value of x is worth keeping. A sub-query keeps its result by itself.
 func (c *Compiler) cached(x *Expr) bool {
-	return x.Invariant() && !c.constant && x.Kind != Const && x.Kind != Param && x.Kind != Subquery
+	return c.lasts(x) && !c.constant && x.Kind != Const && x.Kind != Param && x.Kind != Subquery
+}
+
+// lasts tells whether the first value of x serves for the whole run.
+func (c *Compiler) lasts(x *Expr) bool { return x.Invariant() && !(c.eachRow && x.stable) }
+
+// ForEachRow has the expressions that are compiled until done is called call the STABLE functions of the schema each time, as
+// PostgreSQL does. That is for values which are shown or stored: a generator of ids that is wrongly declared STABLE then gives each
+// row its own. A condition keeps the first result, so that a policy does not run a function for each row.
+func (c *Compiler) ForEachRow() (done func()) {
+	before := c.eachRow
+	c.eachRow = true
+	return func() { c.eachRow = before }
 }
 
 func (c *Compiler) newConstant() int {
@@ -138,10 +151,10 @@ func (c *Compiler) node(x *Expr) Eval {
 			return f.results[at].integer(f.counter)
 		}
 	case Subquery:
-		constant := c.constant
-		c.constant = false
+		constant, eachRow := c.constant, c.eachRow
+		c.constant, c.eachRow = false, false
 		number := x.Query.Number()
-		c.constant = constant
+		c.constant, c.eachRow = constant, eachRow
 		return c.copied(func(f *Frame) *types.Value { return f.Subquery(number) })
 	}
 	panic(fmt.Sprintf("cannot compile an expression of kind %d", x.Kind))

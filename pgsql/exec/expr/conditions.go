@@ -153,7 +153,7 @@ func (c *Compiler) connective(x *Expr) Eval {
 
 func (c *Compiler) in(x *Expr) Eval {
 	left, items, order := c.Eval(x.Args[0]), c.Evals(x.Args[1:]), x.Order
-	if !slices.ContainsFunc(x.Args[1:], func(item *Expr) bool { return !item.Invariant() }) {
+	if !slices.ContainsFunc(x.Args[1:], func(item *Expr) bool { return !c.lasts(item) }) {
 		return c.inSet(left, order, func(f *Frame) (values []types.Value, null bool) {
 			for _, item := range items {
 				values = append(values, *item(f))
@@ -198,7 +198,7 @@ func Elements(dst []types.Value, array types.Value) []types.Value {
 
 func (c *Compiler) inArray(x *Expr) Eval {
 	left, array, order := c.Eval(x.Args[0]), c.Eval(x.Args[1]), x.Order
-	if x.Args[1].Invariant() {
+	if c.lasts(x.Args[1]) {
 		return c.inSet(left, order, func(f *Frame) ([]types.Value, bool) {
 			v := array(f)
 			return Elements(nil, *v), v.IsNull()

@@ -491,7 +491,8 @@ type body struct {
 	args   []*expr.Expr
 	fields [][]*expr.Expr // of the arguments that are rows
 	// counter has another value for each call of a volatile function. The volatile calls in its sub-queries read it, so these
-	// sub-queries run again for each call, even if they read no argument.
+	// sub-queries run again for each call, even if they read no argument. Outside of conditions that also holds for a function
+	// that is wrongly declared STABLE.
 	counter expr.Slot
 	// outermost is the call in the statement itself that has led to this body.
 	outermost *tree.Call
@@ -522,7 +523,7 @@ func (p *planner) bindBodyOver(x *tree.Call, b *body) *expr.Expr {
 			b.args[i] = values[n]
 		}
 		outer := p.body
-		if x.Fn.Volatility == 'v' && tree.HasQuery(x.Body) {
+		if (x.Fn.Volatility == 'v' || x.Fn.Volatility == 's' && !p.inCondition && tree.IsVolatile(x.Body)) && tree.HasQuery(x.Body) {
 			b.counter = p.newSlot()
 			p.counters = p.counters.Union(expr.SlotsOf(b.counter))
 		} else if outer != nil {

@@ -25,6 +25,9 @@ type binder struct {
 	compared []*expr.Expr             // the columns of the sub-query whose comparison is being bound
 	body     *body                    // of the function that is being bound in the place of its call, or nil
 	inverted bool                     // a table has an inverted index
+	// inCondition tells that what is being bound is within WHERE, ON, HAVING or a policy.
+	inCondition bool
+	nullable    expr.Slots // that outer joins may fill with NULLs
 
 	versions, counters expr.Slots // those of all queries of WITH; those of bodies and of levels
 }
@@ -133,7 +136,7 @@ func (p *planner) bindRest(l *level, rows relation) selection {
 	}
 	beforeWindows := p.bindSets(l, setCallsOfWindows(q))
 	sets := p.bindSets(l, q.SetCallsAfterGrouping())
-	having := expr.Conjuncts(p.bindOrNil(q.Having))
+	having := p.bindCondition(q.Having)
 	s := selection{query: q}
 	var fields []int // of rows among the targets, which are volatile: they are taken from these rows afterwards
 	for i, t := range q.Targets {

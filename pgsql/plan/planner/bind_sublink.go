@@ -14,7 +14,20 @@ import (
 
 // bindWhere returns the rows that meet a condition, which may be nil. EXISTS, NOT EXISTS and IN among its parts become joins.
 func (p *planner) bindWhere(rows relation, where tree.Expr) relation {
+	defer p.enterCondition()()
 	return p.bindConditions(rows, tree.Conjuncts(where), nil)
+}
+
+// bindCondition returns the parts of a condition, which may be nil.
+func (p *planner) bindCondition(x tree.Expr) []*expr.Expr {
+	defer p.enterCondition()()
+	return expr.Conjuncts(p.bindOrNil(x))
+}
+
+func (p *planner) enterCondition() (leave func()) {
+	before := p.inCondition
+	p.inCondition = true
+	return func() { p.inCondition = before }
 }
 
 // bindConditions is bindWhere for rows that meet some other conditions already. What a policy or a view guards is tested behind a barrier.

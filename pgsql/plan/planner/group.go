@@ -247,11 +247,11 @@ func (g *group) build(s *step, in *path, keys []sortKey, need expr.Slots) exec.A
 		if c.Routine != nil && c.Routine.OverNumerics() && g.stage != exec.FinalStage {
 			call.Numeric = s.numeric(c.args[0])
 		} else {
-			call.Args = s.evals(c.args)
+			call.Args = s.values(c.args)
 		}
 		if call.Collects = c.Routine != nil && c.Routine.Collects(); c.order != nil {
 			for i, x := range c.inputs {
-				call.Inputs = append(call.Inputs, exec.Assignment{Slot: c.slots[i], Value: s.eval(x)})
+				call.Inputs = append(call.Inputs, exec.Assignment{Slot: c.slots[i], Value: s.value(x)})
 			}
 			if !c.presorted {
 				call.Sorting = rowstore.NewSorting(storeKeys(c.order), expr.SlotsOf(c.slots...))

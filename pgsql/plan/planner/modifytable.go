@@ -272,10 +272,10 @@ func (r *modifyTable) buildInput(s *step, in *path, need expr.Slots) exec.Node {
 func (a *action) build(s *step) *exec.Action {
 	built := &exec.Action{Change: a.change, Inserts: a.Event == catalog.OnInsert, Deletes: a.Event == catalog.OnDelete}
 	for i, x := range a.shared {
-		built.Shared = append(built.Shared, exec.Assignment{Slot: a.sharedSlots[i], Value: s.eval(x)})
+		built.Shared = append(built.Shared, exec.Assignment{Slot: a.sharedSlots[i], Value: s.value(x)})
 	}
 	for i, x := range a.values {
-		built.Values = append(built.Values, exec.ColumnValue{Column: a.columns[i], Value: s.eval(x)})
+		built.Values = append(built.Values, exec.ColumnValue{Column: a.columns[i], Value: s.value(x)})
 	}
 	for _, x := range a.checks {
 		built.Checks = append(built.Checks, s.test(expr.Conjuncts(x)))

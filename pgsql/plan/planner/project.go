@@ -127,7 +127,7 @@ func (r *project) over(p *planner, in *path) *path {
 		node, slots := &exec.Project{Input: s.node}, make([]expr.Slot, len(computed))
 		defer p.computingFor(in.rows)()
 		for n, i := range computed {
-			node.Values, slots[n] = append(node.Values, exec.Assignment{Slot: r.slots[i], Value: s.eval(r.values[i])}), r.slots[i]
+			node.Values, slots[n] = append(node.Values, exec.Assignment{Slot: r.slots[i], Value: s.value(r.values[i])}), r.slots[i]
 		}
 		s.sets(slots...)
 		s.estimate(t)

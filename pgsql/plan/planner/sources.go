@@ -44,7 +44,7 @@ func (v *values) plan(p *planner, req request) *path {
 		if len(v.computed) > 0 {
 			node.Rows = slices.Clone(v.rows)
 			for i := range node.Rows {
-				node.Rows[i].Values = s.evals(v.computed[i])
+				node.Rows[i].Values = s.values(v.computed[i])
 			}
 		}
 		s.sets(v.slots...)
@@ -167,7 +167,7 @@ func (f *functions) buildCall(s *step, c *setCall, need expr.Slots) exec.Node {
 			slots[i] = slot
 		}
 	}
-	scan := &exec.FunctionScan{Routine: c.routine, Args: s.evals(c.args), Slots: slots, Present: c.present}
+	scan := &exec.FunctionScan{Routine: c.routine, Args: s.values(c.args), Slots: slots, Present: c.present}
 	if f.inSelectList {
 		scan.Routine = c.routine.InSelectList()
 	}

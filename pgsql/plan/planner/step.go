@@ -106,7 +106,19 @@ func (s *step) evals(xs []*expr.Expr) []expr.Eval {
 	return s.p.compiler.Evals(xs)
 }
 
+// value, values and numeric compile what is shown, stored or aggregated. Unlike eval they keep no result of a STABLE function.
+func (s *step) value(x *expr.Expr) expr.Eval {
+	defer s.p.compiler.ForEachRow()()
+	return s.eval(x)
+}
+
+func (s *step) values(xs []*expr.Expr) []expr.Eval {
+	defer s.p.compiler.ForEachRow()()
+	return s.evals(xs)
+}
+
 func (s *step) numeric(x *expr.Expr) expr.Numeric {
+	defer s.p.compiler.ForEachRow()()
 	defer s.compiling(x)()
 	return s.p.compiler.Numeric(x)
 }

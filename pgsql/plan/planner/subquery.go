@@ -99,7 +99,11 @@ func (q *subquery) Number() int {
 		plan.Rows = s.dependence(inner...)
 		plan.Keys, plan.Rechecks = s.hashKeys(q.keys), rechecksOf(q.keys) != nil
 	}
-	plan.Value = s.eval(q.value)
+	if q.kind == exec.First || q.kind == exec.Only {
+		plan.Value = s.value(q.value)
+	} else {
+		plan.Value = s.eval(q.value)
+	}
 	plan.Input, plan.Dependence = s.finish(), s.dependence()
 	p.query.SubPlans = append(p.query.SubPlans, plan)
 	if q.number = len(p.query.SubPlans); s.shown != nil {

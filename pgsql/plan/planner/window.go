@@ -116,7 +116,7 @@ func (w *window) build(s *step, in *path, while *expr.Expr, need expr.Slots) *st
 	node.ArgumentSlots, node.Slots = len(node.Slots), append(node.Slots, input.kept(need.Without(read))...)
 	for _, c := range calls {
 		call := exec.WindowCall{
-			Name: c.name, AggregateFunction: c.AggregateFunction, Slot: c.result.Slot, Filter: s.test(expr.Conjuncts(c.filter)), Args: s.evals(c.args), Frame: c.frame,
+			Name: c.name, AggregateFunction: c.AggregateFunction, Slot: c.result.Slot, Filter: s.test(expr.Conjuncts(c.filter)), Args: s.values(c.args), Frame: c.frame,
 			Volatile: c.volatile(),
 		}
 		call.Frame.Offsets = [2]expr.Eval{s.eval(c.offsets[0]), s.eval(c.offsets[1])}
