@@ -56,8 +56,15 @@ func (o Order) ForEquality() Order {
 	return o
 }
 
-// Blurs tells whether it takes texts or rows for equal that other comparisons tell apart.
-func (o Order) Blurs() bool { return !o.texts.Deterministic() || types.IsRow(o.oid) }
+// Blurs tells whether it may take values for equal that differ, such as 1.0 and 1.00, or 'a' and 'A'. Every order does that compares
+// more than bytes for equality. So do those of floats, for -0, and of character, for its blanks.
+func (o Order) Blurs() bool {
+	switch o.oid {
+	case types.Float4OID, types.Float8OID, types.BpcharOID:
+		return true
+	}
+	return o.ForEquality().compare != nil || types.IsRow(o.oid)
+}
 
 // CompareBytes is the collation itself, or nil.
 func (o *Order) CompareBytes() func(a, b []byte) int { return o.compare }

@@ -143,7 +143,7 @@ func tellsApart(x *expr.Expr, key sortKey) bool {
 		return true
 	}
 	compares := x.Kind == expr.Compare || x.Kind == expr.In || x.Kind == expr.InArray
-	blind := x.Kind == expr.IsNull || compares && x.Order.Collation == key.order.Collation
+	blind := x.Kind == expr.IsNull || compares && x.Order.ForEquality().Collation == key.order.ForEquality().Collation
 	return slices.ContainsFunc(x.Args, func(arg *expr.Expr) bool { return !(blind && arg.Kind == expr.Column) && tellsApart(arg, key) })
 }
 
