@@ -286,7 +286,7 @@ func (a *Analyzer) nullTest(s *Scope, e *ast.NullTest) tree.Expr {
 // the columns, and could not be NULL.
 func (a *Analyzer) staysWhole(x tree.Expr) bool {
 	row, ok := x.(*tree.Row)
-	return ok && a.prints && (row.Column != nil || row.Optional() || row.Entry != nil && row.MayBeNull())
+	return ok && a.prints && (row.Column != nil || row.Optional || row.Entry != nil && row.MayBeNull())
 }
 
 func (a *Analyzer) distinct(s *Scope, e *ast.DistinctExpr) tree.Expr {

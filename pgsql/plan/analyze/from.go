@@ -425,7 +425,7 @@ func isSpread(c tree.Column) bool { return c.Spread }
 
 // spread is the name of a function in FROM that gives values of a composite type.
 func (a *Analyzer) spread(r *tree.Entry, alias *ast.Alias) Item {
-	it, named := Item{hasCols: true, hasRel: true}, &tree.Entry{Alias: r.Alias}
+	it, named := Item{from: &tree.FromEntry{Entry: r}, hasCols: true, hasRel: true}, &tree.Entry{Alias: r.Alias}
 	widths := make([]int, len(r.Columns))
 	for i, c := range r.Columns {
 		x := tree.NewVar(r, i, -1)

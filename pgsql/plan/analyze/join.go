@@ -1,6 +1,8 @@
 package analyze
 
 import (
+	"slices"
+
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgwire/pgerr"
@@ -25,6 +27,13 @@ func (c *selection) join(t *ast.JoinExpr) (tree.FromItem, []Item) {
 		if rnames[i].hasRel {
 			c.checkAlias(lnames, &rnames[i], t.Pos())
 		}
+	}
+	matched := slices.Concat(lnames, rnames) // what the condition sees
+	if keepsRight {
+		makeOptional(lnames)
+	}
+	if keepsLeft {
+		makeOptional(rnames)
 	}
 	j := &tree.Join{Kind: t.Type, Left: left, Right: right}
 	for _, side := range []*tree.FromItem{&j.Left, &j.Right} {
@@ -53,7 +62,7 @@ func (c *selection) join(t *ast.JoinExpr) (tree.FromItem, []Item) {
 	names := append(lnames[:len(lnames):len(lnames)], rnames...)
 	if t.On != nil && !(c.prints && wasNatural(t)) {
 		items, from := c.s.Items, c.s.from
-		c.s.Items, c.s.hidden, c.s.from = names, items, false
+		c.s.Items, c.s.hidden, c.s.from = matched, items, false
 		j.On = c.CoerceBool(c.ExprIn(c.s, t.On, inJoinOn), "JOIN/ON")
 		c.s.Items, c.s.hidden, c.s.from = items, nil, from
 	}
@@ -72,7 +81,7 @@ func (c *selection) finishJoin(j *tree.Join, t *ast.JoinExpr, names []Item) (tre
 		return j, names
 	}
 	c.s.covered = append(c.s.covered, names...)
-	it := Item{name: t.Alias.Name, hasCols: true, hasRel: true}
+	it := Item{name: t.Alias.Name, from: j, hasCols: true, hasRel: true}
 	for i := range names {
 		if !names[i].hasCols {
 			continue
@@ -147,7 +156,7 @@ func (c *selection) joinUsing(j *tree.Join, using []string, left, right []Item, 
 	}
 	if t.UsingAlias != nil {
 		c.checkAlias(out, &Item{name: t.UsingAlias.Name, hasRel: true}, -1)
-		out = append(out, Item{name: t.UsingAlias.Name, hasRel: true, cols: merged.cols[:len(using):len(using)]})
+		out = append(out, Item{name: t.UsingAlias.Name, from: j, hasRel: true, cols: merged.cols[:len(using):len(using)]})
 	}
 	return out
 }

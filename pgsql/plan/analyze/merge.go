@@ -129,6 +129,7 @@ func (g *merging) join(q *tree.Query) {
 	}
 	if g.acts(ast.NotMatchedBySource) {
 		join.Kind = map[ast.JoinType]ast.JoinType{ast.JoinInner: ast.JoinRight, ast.JoinLeft: ast.JoinFull}[join.Kind]
+		makeOptional(g.source)
 		join.Left, g.inSource = g.marked(join.Left, q.Pulled)
 		q.Write.NoSource = &tree.NullTest{Base: tree.TypedBool(-1), X: g.inSource}
 	} else {

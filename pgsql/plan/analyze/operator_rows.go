@@ -52,10 +52,10 @@ func (a *Analyzer) distinctFields(l, r *tree.Row, not bool, pos int) *tree.Bool 
 
 // isMissing returns the test of whether a row is NULL as a whole, or nil for one that never is.
 func isMissing(row *tree.Row) tree.Expr {
-	if row.Column == nil && !row.Optional() {
+	if row.Column == nil && !row.Optional {
 		return nil
 	}
-	return &tree.NullTest{Base: tree.TypedBool(row.Pos), X: cmp.Or[tree.Expr](row.Column, row.Present, row)}
+	return &tree.NullTest{Base: tree.TypedBool(row.Pos), X: cmp.Or(row.Column, row.Present)}
 }
 
 // compareRows is PostgreSQL's make_row_comparison_op.

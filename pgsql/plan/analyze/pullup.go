@@ -38,7 +38,7 @@ func pullUp(s *Scope, r *tree.Entry) (p *pulledUp, it Item, ok bool) {
 		item = &tree.Join{Kind: ast.JoinInner, Left: item, Right: next}
 	}
 	tree.Adopt(item, &s.Level)
-	it = Item{name: r.Alias, hasCols: true, hasRel: true}
+	it = Item{name: r.Alias, from: item, hasCols: true, hasRel: true}
 	targets := q.Visible()
 	for i := range targets {
 		it.cols = append(it.cols, itemColumn{r.Columns[i].Name, targets[i].X})

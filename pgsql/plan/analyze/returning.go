@@ -98,9 +98,7 @@ func (r *returned) item(isNew bool, name string) *Item {
 			it.cols[i].x = nullWithout(entry, c.x)
 		}
 	}
-	if it.cols != nil {
-		it.present = tree.Presence(entry, -1)
-	}
+	it.from, it.optional = &tree.FromEntry{Entry: entry}, true
 	return &it
 }
 

@@ -87,17 +87,18 @@ type Scope struct {
 // Item is a name in a scope. Exactly one of rte and cols is set: cols is for
 // joins whose columns are merged or renamed.
 type Item struct {
-	name    string
-	schema  string
-	Entry   *tree.Entry
-	cols    []itemColumn
-	whole   tree.Expr    // that cols are the fields of, or nil
-	present tree.Expr    // NULL where cols are of no row, or nil
-	access  *tree.Access // to the view whose columns cols are
-	rowType uint32       // of that view
-	hasCols bool         // its columns are found by their bare names
-	hasRel  bool         // it is found by its own name
-	barred  bool         // a LATERAL item may not read it: the join between them keeps its rows without it
+	name     string
+	schema   string
+	Entry    *tree.Entry
+	cols     []itemColumn
+	whole    tree.Expr     // that cols are the fields of, or nil
+	from     tree.FromItem // that has the rows which cols are of, or nil
+	optional bool          // an outer join may find no such row, or a write may lack it
+	access   *tree.Access  // to the view whose columns cols are
+	rowType  uint32        // of that view
+	hasCols  bool          // its columns are found by their bare names
+	hasRel   bool          // it is found by its own name
+	barred   bool          // a LATERAL item may not read it: the join between them keeps its rows without it
 }
 
 // itemColumn is a column of a join.
@@ -436,13 +437,17 @@ func (a *Analyzer) wholeRow(s *Scope, it *Item, pos int) tree.Expr {
 		a.fail(pos, pgerr.New(pgerr.InvalidObjectDefinition, "cannot use whole-row variable in column generation expression").
 			WithDetail("This would cause the generated column to depend on its own value."))
 	}
-	if it.whole != nil {
+	if row, ok := it.whole.(*tree.Row); ok && row.Whole && it.optional {
+		optional := *row
+		optional.Optional = true
+		return &optional
+	} else if it.whole != nil {
 		return it.whole
 	}
-	if it.Entry != nil && it.Entry.Kind == tree.FunctionEntry && len(it.Entry.Columns) == 1 && it.Entry.ResultType == 0 {
+	if it.Entry != nil && it.Entry.Kind == tree.FunctionEntry && it.count() == 1 && it.Entry.ResultType == 0 {
 		return it.column(0, pos)
 	}
-	row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, pos), Whole: true, Entry: it.Entry, Present: it.present}
+	row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, pos), Whole: true, Entry: it.Entry}
 	for i, n := 0, it.count(); i < n; i++ {
 		row.Args = append(row.Args, it.column(i, pos))
 		row.Names = append(row.Names, typeFieldName(it, i, row.Args[i]))
@@ -451,11 +456,35 @@ func (a *Analyzer) wholeRow(s *Scope, it *Item, pos int) tree.Expr {
 	if it.Entry != nil {
 		row.Present = tree.Presence(it.Entry, pos)
 		oid = tree.RowType(row)
+	} else if it.optional {
+		row.Present = presenceIn(it.from)
 	}
+	row.Optional = it.optional && row.Present != nil
 	if types.IsComposite(oid) && a.names.Catalog.Composite(oid) != nil {
 		row.OID = oid
 	}
 	return row
+}
+
+// presenceIn returns what is NULL only where an outer join has found no row of an item of FROM.
+func presenceIn(item tree.FromItem) tree.Expr {
+	j, ok := item.(*tree.Join)
+	switch {
+	case !ok:
+		return tree.Presence(item.(*tree.FromEntry).Entry, -1)
+	case j.Kind == ast.JoinRight:
+		return presenceIn(j.Right)
+	case j.Kind == ast.JoinFull:
+		return &tree.Choice{Base: tree.Typed(types.Int8OID, -1, -1), Kind: tree.Coalesce, Args: []tree.Expr{presenceIn(j.Left), presenceIn(j.Right)}}
+	}
+	return presenceIn(j.Left)
+}
+
+// makeOptional notes that an outer join may find no row of some items.
+func makeOptional(items []Item) {
+	for i := range items {
+		items[i].optional = items[i].Entry != nil || items[i].from != nil
+	}
 }
 
 // typeFieldName is the name of field i of an item's row. The row type of a table or a

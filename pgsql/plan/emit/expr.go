@@ -469,16 +469,9 @@ func (e *emitter) row(x *tree.Row) {
 		e.expr(x.Column)
 		return
 	}
-	optional := x.Optional()
-	if optional {
+	if x.Optional {
 		e.s("iif(")
-		if x.Present != nil {
-			e.expr(x.Present)
-		} else {
-			e.s("coalesce(NULL, ")
-			e.list(x.Args)
-			e.s(")")
-		}
+		e.expr(x.Present)
 		e.s(" IS NOT NULL, ")
 	}
 	e.s("(")
@@ -500,7 +493,7 @@ func (e *emitter) row(x *tree.Row) {
 		e.s(")")
 	}
 	e.s(")")
-	if optional {
+	if x.Optional {
 		e.s(", NULL)")
 	}
 }

@@ -464,14 +464,10 @@ func (p *planner) bindRow(x *tree.Row) *expr.Expr {
 	fields := p.bindAll(x.Args)
 	row := call("row_value", x.OID, append([]*expr.Expr{expr.Constant(types.BlobValue(header), types.ByteaOID)}, fields...)...)
 	present := p.presenceOf(x)
-	switch {
-	case present != nil:
-	case !x.Optional():
-		return row
-	case x.Present != nil:
+	if x.Optional {
 		present = p.bind(x.Present)
-	default:
-		present = expr.Node(expr.Coalesce, 0, fields...)
+	} else if present == nil {
+		return row
 	}
 	return expr.Node(expr.Case, x.OID, expr.NullTest(present), expr.Null, row)
 }

@@ -37,7 +37,13 @@ func (p *planner) bindItem(item tree.FromItem, nullable bool) relation {
 	if kind == exec.InnerJoin {
 		return p.bindWhere(crossed(left, right), j.On)
 	}
-	return newJoin(kind, left, right, expr.Conjuncts(p.bindOrNil(j.On)))
+	if kind != exec.LeftJoin {
+		p.nullable = p.nullable.Union(left.props().outputs)
+	}
+	if kind != exec.RightJoin {
+		p.nullable = p.nullable.Union(right.props().outputs)
+	}
+	return newJoin(kind, left, right, p.bindCondition(j.On))
 }
 
 // crossed pairs each row of one relation with each of another. One row of constants on the right needs no join.
@@ -108,16 +114,20 @@ func (p *planner) bindCTEScan(r *tree.Entry) relation {
 	scan := &cteScan{of: of, slots: slots[:min(len(slots), len(of.slots))]}
 	scan.sets(scan.slots...)
 	scan.outer = expr.SlotsOf(of.version)
+	for i := len(scan.slots); i < len(columns); i++ { // tree.Presence
+		columns[i] = integer(1)
+	}
+	rows, columns := p.inSlots(scan, columns)
 	p.bindEntry(r, &binding{columns: columns})
 	scan.label = p.newLabel(r, "")
-	return scan
+	return rows
 }
 
 // bindSequence binds SELECT … FROM a sequence.
 func (p *planner) bindSequence(r *tree.Entry) relation {
 	columns := make([]*expr.Expr, len(r.Columns))
 	for i, c := range r.Columns {
-		if columns[i] = integer(0).As(c.OID); c.Physical != "log_cnt" {
+		if columns[i] = integer(0).As(c.OID); c.Physical != "log_cnt" && !c.Presence {
 			sql := "(SELECT " + c.Physical + " FROM polyreme_sequence WHERE oid = " + strconv.FormatUint(uint64(r.Relation.OID), 10) + ")"
 			columns[i] = p.expand(expr.Template{SQL: sql, Result: c.OID}, nil)
 		}

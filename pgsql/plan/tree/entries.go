@@ -3,11 +3,12 @@ package tree
 import (
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 )
 
 // Presence returns a column that is NULL only in the rows in which an outer join
-// found no row of the entry, or nil where it has none.
+// found no row of the entry. It is nil for an entry that stands in no join, such as the new row of a trigger.
 func Presence(r *Entry, pos int) Expr {
 	for i := range r.Columns {
 		if r.Columns[i].Presence {
@@ -25,8 +26,10 @@ func Presence(r *Entry, pos int) Expr {
 			r.CTE.Columns = append(cols, c)
 			r.CTE.Query.Targets = append(r.CTE.Query.Targets, Target{X: NewInt(1, types.Int8OID), Hidden: true})
 		}
-	case r.Kind == SubqueryEntry && r.Lateral:
+	case r.Kind == FunctionEntry || r.Kind == KeptEntry || r.Kind == SubqueryEntry && r.Lateral:
 		c.Physical = "rowid"
+	case r.Kind == SubqueryEntry || r.Kind == CTEEntry || r.Relation != nil && r.Relation.Kind == catalog.KindSequence:
+		// The planner gives the column a constant.
 	default:
 		return nil
 	}

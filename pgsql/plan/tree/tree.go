@@ -252,33 +252,24 @@ type Array struct {
 // whole-row reference.
 type Row struct {
 	Base
-	Args    []Expr
-	Names   []string
-	Whole   bool   // of a relation
-	Entry   *Entry // that relation, nil for a join
-	Present Expr   // of a relation's row: NULL where an outer join found none; or nil
-	Column  Expr   // has the row as a value already; or nil
-	OfSet   bool   // it is the value of a set-returning function in a select list, and NULL where that has ended before others
-	Untyped []bool // of ROW(…): which of Args are text only for want of a type
+	Args     []Expr
+	Names    []string
+	Whole    bool   // of a relation
+	Entry    *Entry // that relation, nil for a join
+	Present  Expr   // of a relation's row: NULL where an outer join found none; or nil
+	Optional bool   // an outer join may find no such row, or a write may lack it; then it has Present
+	Column   Expr   // has the row as a value already; or nil
+	OfSet    bool   // it is the value of a set-returning function in a select list, and NULL where that has ended before others
+	Untyped  []bool // of ROW(…): which of Args are text only for want of a type
 }
 
 // Written tells whether the row is ROW(…): such rows are compared field by field with
 // the operators of the fields, other rows by those of type record.
 func (r *Row) Written() bool { return !r.Whole && r.Column == nil && r.OID == types.RecordOID }
 
-// Optional tells whether it is a relation's row for which an outer join may find none, of those that its query has so far.
-func (r *Row) Optional() bool {
-	for _, f := range append([]Expr{r.Present}, r.Args...) {
-		if v, ok := f.(*Var); ok && r.Whole {
-			return v.Entry.Absent || v.Entry.Owner != nil && v.Entry.Owner.Query != nil && OuterJoinedEntry(v.Entry.Owner.Query, v.Entry)
-		}
-	}
-	return false
-}
-
 // MayBeNull tells whether the row is a value, or that of a query's relation, for which an outer join may find none.
 func (r *Row) MayBeNull() bool {
-	return r.Column != nil || r.Whole && (r.Entry == nil || r.Entry.Absent || r.Entry.Owner != nil && r.Entry.Owner.Query != nil)
+	return r.Column != nil || r.Optional || r.Whole && (r.Entry == nil || r.Entry.Owner != nil && r.Entry.Owner.Query != nil)
 }
 
 // FieldSelect is a field of a value of a composite type.
