@@ -19,7 +19,8 @@
 //
 // TestEffects draws other schemas: few rows, and many foreign keys, triggers and functions that tell of their calls by notices. Each write
 // begins with the same rows. Its notices, rows, tag and error have to be PostgreSQL's, in the same order, and so have the tables
-// of the second node afterwards.
+// of the second node afterwards. Some of the functions give rows, and stand in every form that takes a row: each has to be called as often
+// as PostgreSQL calls it.
 //
 // With -smith, Debian's sqlsmith draws more statements over each schema, of which none may meet an internal error.
 //

@@ -67,7 +67,7 @@ func (g *generator) effectSchema() []string {
 				g.keyAction(), g.keyAction(), pick(g, "", deferred["foreign keys"])))
 		}
 	}
-	all = append(all, effectFunctions...)
+	all = slices.Concat(all, effectFunctions, rowFunctions)
 	for range pick(g, 0, 2, 5, 9) {
 		all = append(all, g.effectTrigger(deferred["triggers"]))
 	}
@@ -112,6 +112,9 @@ func (g *generator) effectScript() (script []string) {
 	if g.chance(15) {
 		script = append(script, "SET ROLE effects_clerk")
 	}
+	if g.chance(15) {
+		script = append(script, g.queryOfRows())
+	}
 	table := pick(g, "parent", "parent", "child", "child", "grandchild", "grandchild", "some_children", "no_children")
 	switch write := g.effectWrite(table); g.random.IntN(10) {
 	case 0, 1:
@@ -135,10 +138,12 @@ func (g *generator) effectScript() (script []string) {
 	}
 }
 
-// call wraps a value into one of effectFunctions, or leaves it.
+// call wraps a value into one of effectFunctions or rowFunctions, or leaves it.
 func (g *generator) call(place, value string) string {
 	if g.chance(55) {
 		return value
+	} else if g.chance(35) {
+		return g.throughRow(place, value)
 	}
 	return fmt.Sprintf("%s('%s', %s)", pick(g, "say", "say", "say_sql", "see", "see_stable", "twice", "note"), place, value)
 }
@@ -147,7 +152,7 @@ func (g *generator) effectReturning(write string) string {
 	if strings.HasPrefix(write, "MERGE") || g.chance(60) {
 		return ""
 	}
-	return " RETURNING t.id, t.a, " + g.call("returning", "t.n")
+	return " RETURNING t.id, t.a, " + pick(g, g.call("returning", "t.n"), g.call("returning", "t.n"), g.shownRow("returning", "t.n"))
 }
 
 // effectWrite draws a write of a table, which it calls t. Its sources have ascending keys, so that either order of a join gives the same.
@@ -187,6 +192,9 @@ func (g *generator) effectSet(step string) string {
 // effectValues draws assignments that leave the primary key alone.
 func (g *generator) effectValues(step string) string {
 	n := "n = " + g.call("set", pick(g, "t.n + "+step, "t.n + "+step, "t.n", "t.n * 50", "nullif(t.n, 6)"))
+	if g.chance(8) {
+		return "(a, n) = (SELECT r.a, r.id FROM say_row('both', t.n) r)"
+	}
 	return pick(g, n, n, n+", a = "+g.call("key", pick(g, "t.a + 1", "NULL::int", "t.a")))
 }
 
