@@ -3,7 +3,11 @@
 # PostgreSQL with two synchronous standbys, in turn and at default settings, but see flush. It prints the time, the CPU time of the busiest
 # server, the most memory that a node had, and the longest answer to three probes: a write to another table at a follower,
 # one to another database at the leader, and a read of the table itself where PostgreSQL allows that.
-# ROWS are the sizes, ONLY is a pattern for the statements, and SYSTEMS=polyreme leaves PostgreSQL out.
+# ROWS are the sizes, ONLY is a pattern for the statements, and SYSTEMS=polyreme leaves PostgreSQL out. A time includes the COMMIT.
+# With ROUNDS above 1 it runs all statements so many times, and then prints the medians.
+#
+# It fails if Polyreme misses a bound of docs/performance.md in any round: every statement and probe succeeds, no probe takes over
+# PROBE_MS_MAX (250), and no node takes over MEMORY_MB_MAX (600).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 dir=$(mktemp -d)
@@ -12,7 +16,9 @@ chmod 755 "$dir"
 trap 'stop_clusters; rm -rf "$dir"' EXIT
 start_clusters 0
 declare -A port=([polyreme]=16432 [postgres]=16502) follower=([polyreme]=16433 [postgres]=16502)
-systems=${SYSTEMS:-polyreme postgres}
+systems=${SYSTEMS:-polyreme postgres} rounds=${ROUNDS:-1}
+probe_ms_max=${PROBE_MS_MAX:-250} memory_mb_max=${MEMORY_MB_MAX:-600}
+misses=()
 sql() { psql -X -q -v ON_ERROR_STOP=1 -p "${port[$system]}" "$@" >/dev/null; }
 
 # ticks PID prints the CPU time of a process, with that of its children, living or not.
@@ -43,6 +49,23 @@ flush() {
   sync
 }
 
+miss() { misses+=("$name, $rows rows, on $system: $1"); }
+
+# check_bounds PROBE_MS MEMORY_MB notes the bounds that the last statement has missed.
+check_bounds() {
+  ! grep -qE 'ERROR|FATAL|error:' "$dir/probes" || miss "a probe has failed: $(grep -m 1 -E 'ERROR|FATAL|error:' "$dir/probes")"
+  grep -q ^Time: "$dir/probes" || miss "no probe was answered"
+  (($1 <= probe_ms_max)) || miss "a probe took $1 ms, and the bound is $probe_ms_max"
+  (($2 <= memory_mb_max)) || miss "a node took $2 MB, and the bound is $memory_mb_max"
+}
+
+header() { printf '\n%-28s %7s %7s %8s %6s  | %7s %7s %8s\n' "$1" seconds CPU "probe ms" MB seconds CPU "probe ms"; }
+
+# show prints lines of results in the columns of the header.
+show() {
+  awk -F '\t' '{ printf "%-28s %7.2f %7.2f %8d %6d  |", $1, $2, $3, $4, $5; if (NF > 5) printf " %7.2f %7.2f %8d", $6, $7, $8; print "" }'
+}
+
 # measure NAME READS SQL: READS tells whether the table may be read meanwhile. What ONLY leaves out runs only if later
 # statements need it, which a name with a + says.
 measure() {
@@ -53,38 +76,35 @@ measure() {
   fi
   for system in $systems; do
     local -A before=()
-    local probes= most=0 memory=0 began
+    local probes= most=0 memory=0 began slowest
     : >"$dir/probes"
     probe "${follower[$system]}" postgres "INSERT INTO other VALUES (1)"
     probe "${port[$system]}" elsewhere "INSERT INTO other VALUES (1)"
     [ "$2" = no ] || probe "${follower[$system]}" postgres "SELECT n FROM big WHERE id = 7"
     for pid in $(servers); do before[$pid]=$(ticks "$pid") && echo 5 >"/proc/$pid/clear_refs"; done
     began=$(date +%s.%N)
-    sql <<<"$3" || line+=" FAILED"
-    line+=$(awk -v began="$began" -v now="$(date +%s.%N)" 'BEGIN { printf " %7.1f", now - began }')
+    sql <<<"$3" || miss "the statement has failed"
+    line+=$(awk -v began="$began" -v now="$(date +%s.%N)" 'BEGIN { printf "\t%.3f", now - began }')
     sleep 1 # for the followers
     for pid in $(servers); do most=$(($(ticks "$pid") - before[$pid] > most ? $(ticks "$pid") - before[$pid] : most)); done
     [ "$system" = postgres ] || settle
     # shellcheck disable=SC2086
     kill $probes && wait $probes || true
     for pid in $(servers); do memory=$(awk -v most="$memory" '/VmHWM/ { print ($2 > most ? $2 : most) }' "/proc/$pid/status"); done
-    line+=$(awk -v ticks="$most" -v hz="$(getconf CLK_TCK)" '/^Time:/ && $2 > most { most = $2 } /ERROR/ { failed = "!" }
-      END { printf " %7.2f %7d%s", ticks / hz, most, failed }' "$dir/probes")
-    if [ "$system" = postgres ]; then flush; else line+=$(printf ' %6d  |' $((memory / 1024))); fi
+    slowest=$(awk '/^Time:/ && $2 > most { most = $2 } END { printf "%.0f", most }' "$dir/probes")
+    line+=$(awk -v ticks="$most" -v hz="$(getconf CLK_TCK)" 'BEGIN { printf "\t%.2f", ticks / hz }')$'\t'$slowest
+    if [ "$system" = postgres ]; then
+      flush
+    else
+      line+=$'\t'$((memory / 1024))
+      check_bounds "$slowest" $((memory / 1024))
+    fi
   done
-  printf '%-28s%s\n' "$name" "$line"
+  echo "$name$line" | tee -a "$dir/results" | show
 }
 
-for system in $systems; do
-  sql -c "CREATE TABLE other (n int)" -c "CREATE DATABASE elsewhere" -c "CREATE TABLE parent AS SELECT generate_series(1, 1000) AS id" \
-    -c "ALTER TABLE parent ADD PRIMARY KEY (id)" \
-    -c 'CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.n := NEW.n + 1; RETURN NEW; END $$'
-  sql -d elsewhere -c "CREATE TABLE other (n int)"
-  [ "$system" = polyreme ] || sql -c "ALTER SYSTEM SET autovacuum = off" -c "SELECT pg_reload_conf()"
-done
-for rows in ${ROWS:-500000 5000000}; do
-  awk -v rows="$rows" 'BEGIN { for (i = 1; i <= rows; i++) printf "%d\t%d\t%d\tuser%d@example.org\t%0120d\n", i, i % 1000 + 1, i % 97, i * 7919 % rows, i }' >"$dir/rows"
-  printf '\n%-28s %7s %7s %7s %6s  | %7s %7s %7s\n' "$rows rows" seconds CPU "probe ms" MB seconds CPU "probe ms"
+# round makes the tables, measures all statements, and drops the tables.
+round() {
   for system in $systems; do
     sql -c "CREATE TABLE big (id int PRIMARY KEY, parent int REFERENCES parent, n int, email text, filler text)" \
       -c "CREATE INDEX ON big (parent)" -c "CREATE INDEX ON big (email)" -c "CREATE TABLE fired (LIKE big)" \
@@ -115,4 +135,28 @@ for rows in ${ROWS:-500000 5000000}; do
   measure "COPY into partitions" yes "\\copy parts FROM '$dir/rows'"
   measure "COPY with a trigger" yes "\\copy fired FROM '$dir/rows'"
   for system in $systems; do sql -c "SET client_min_messages = warning" -c "DROP TABLE IF EXISTS big, twin, back, parts, fired"; done
+}
+
+for system in $systems; do
+  sql -c "CREATE TABLE other (n int)" -c "CREATE DATABASE elsewhere" -c "CREATE TABLE parent AS SELECT generate_series(1, 1000) AS id" \
+    -c "ALTER TABLE parent ADD PRIMARY KEY (id)" \
+    -c 'CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.n := NEW.n + 1; RETURN NEW; END $$'
+  sql -d elsewhere -c "CREATE TABLE other (n int)"
+  [ "$system" = polyreme ] || sql -c "ALTER SYSTEM SET autovacuum = off" -c "SELECT pg_reload_conf()"
 done
+for rows in ${ROWS:-500000 5000000}; do
+  awk -v rows="$rows" 'BEGIN { for (i = 1; i <= rows; i++) printf "%d\t%d\t%d\tuser%d@example.org\t%0120d\n", i, i % 1000 + 1, i % 97, i * 7919 % rows, i }' >"$dir/rows"
+  : >"$dir/results"
+  for _ in $(seq "$rounds"); do
+    header "$rows rows"
+    round
+  done
+  if ((rounds > 1)); then
+    header "medians of $rounds rounds"
+    medians <"$dir/results" | show
+  fi
+done
+if ((${#misses[@]})); then
+  printf 'bench-large: %s\n' "${misses[@]}" >&2
+  exit 1
+fi

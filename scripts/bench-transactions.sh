@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Runs transactions on three Polyreme nodes, clients spread over them, and on PostgreSQL 15 alone and with two
-# standbys, alternating, and prints transactions per second and their ratio. All nodes share this machine: so it also
-# prints how much CPU time a transaction takes on the busiest node of either cluster, which is what bounds it
-# where each node has a machine. fsync is on everywhere.
+# standbys, in ROUNDS alternating rounds (5). It prints the medians of transactions per second, and their ratios.
+# All nodes share this machine: so it also prints how much CPU time a transaction takes on the busiest node of either
+# cluster, which is what bounds it where each node has a machine. fsync is on everywhere.
 #
-# WORKLOADS chooses among pgbench, inserts, counter, queue, many, loop, sysbench and tpcc. SCALES, WAREHOUSES, CLIENTS,
-# SECONDS_EACH and ROUNDS choose their sizes. With DELAY=1ms each direction between two nodes takes so long, also between
+# WORKLOADS chooses among pgbench, inserts, counter, queue, many, loop, sysbench and tpcc. SCALES, WAREHOUSES, CLIENTS
+# and SECONDS_EACH choose their sizes. With DELAY=1ms each direction between two nodes takes so long, also between
 # PostgreSQL's. The clients then sit beside all three nodes, so two thirds of PostgreSQL's reach its primary with that delay.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -13,7 +13,7 @@ dir=$(mktemp -d)
 chmod 755 "$dir"
 . scripts/clusters.sh
 . scripts/tpcc.sh
-delay=
+rounds=${ROUNDS:-5} delay=
 cleanup() {
   stop_clusters
   stop_postgres "$dir/alone"
@@ -113,13 +113,13 @@ run() {
 
 compare() { # NAME CLIENTS FLAGS
   local name=$1 clients=$2 flags=$3 far=$((16502 + shift))
-  for _ in $(seq "${ROUNDS:-2}"); do
-    echo "$(busiest "$clients" "$flags" "16432 16433 16434" $nodes) $(busiest "$clients" "$flags" "16502 $far $far" "$primary") $(run "$clients" "$flags" 16501)"
-  done | awk -v name="$name" -v clients="$clients" '{p += $1; pc += $2; r += $3; rc += $4; a += $5}
-    END {printf "%-32s %7d %9.0f %9.0f %9.0f %8.2f× %8.2f× %8.0f %8.0f\n", name, clients, p / NR, r / NR, a / NR, p / r, p / a, pc / NR, rc / NR}'
+  for _ in $(seq "$rounds"); do
+    echo "all $(busiest "$clients" "$flags" "16432 16433 16434" $nodes) $(busiest "$clients" "$flags" "16502 $far $far" "$primary") $(run "$clients" "$flags" 16501)"
+  done | tr ' ' '\t' | medians | awk -v name="$name" -v clients="$clients" '{p = $2; pc = $3; r = $4; rc = $5; a = $6
+    printf "%-32s %7d %9.0f %9.0f %9.0f %8.2f× %8.2f× %8.0f %8.0f\n", name, clients, p, r, a, p / r, p / a, pc, rc}'
 }
 
-echo "## transactions, $(bin/polyreme version), $(nproc) cores, fsync on everywhere${DELAY:+, $DELAY between the nodes}"
+echo "## transactions, $(bin/polyreme version), $(nproc) cores, medians of $rounds rounds, fsync on everywhere${DELAY:+, $DELAY between the nodes}"
 printf '%-32s %7s %9s %9s %9s %9s %9s %8s %8s\n' transaction clients polyreme pg+2 pg "/pg+2" "/pg" "CPU µs" "of pg+2"
 primary=$(head -1 "$dir/primary/postmaster.pid")
 all_ports="16432 16502 16501"

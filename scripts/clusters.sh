@@ -24,3 +24,23 @@ stop_clusters() {
   for pid in $nodes; do kill "$pid"; wait "$pid" || true; done
   for d in primary s1 s2; do stop_postgres "$dir/$d"; done
 }
+
+# medians reads lines with a name and numbers, separated by tabs. It prints one such line for each name, with the median of each column.
+medians() {
+  awk -F '\t' '
+    !count[$1]++ { names[++all] = $1; width[$1] = NF }
+    { # Each column is kept sorted.
+      for (c = 2; c <= NF; c++) {
+        for (i = count[$1]; i > 1 && value[$1, c, i - 1] > $c + 0; i--) value[$1, c, i] = value[$1, c, i - 1]
+        value[$1, c, i] = $c + 0
+      }
+    }
+    END {
+      for (k = 1; k <= all; k++) {
+        name = line = names[k]
+        n = count[name]
+        for (c = 2; c <= width[name]; c++) line = line "\t" (value[name, c, int((n + 1) / 2)] + value[name, c, int(n / 2) + 1]) / 2
+        print line
+      }
+    }'
+}

@@ -8,6 +8,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -35,9 +36,12 @@ func run() error {
 	names := flag.String("workloads", "insert,update,select,mix,copy", "workloads, separated by commas")
 	counts := flag.String("clients", "1,8,32,64", "numbers of clients")
 	length := flag.Duration("time", 3*time.Second, "length of one measurement")
-	rounds := flag.Int("rounds", 3, "measurements of each system for each line")
+	rounds := flag.Int("rounds", 5, "measurements of each system for each line")
 	rows := flag.Int("rows", 100_000, "rows that reads and updates choose from")
 	flag.Parse()
+	if *rounds < 1 {
+		return fmt.Errorf("-rounds must be at least 1")
+	}
 	systems := []*system{}
 	for _, s := range []struct{ spec, proc string }{{*a, *aProc}, {*b, *bProc}} {
 		if s.spec == "" {
@@ -80,9 +84,9 @@ func run() error {
 	return nil
 }
 
-// compare measures one line: A B A B …
+// compare measures one line: A B A B … A rate is the median of the rounds. Latency and CPU time are those of all rounds together.
 func compare(ctx context.Context, systems []*system, name string, w workload, clients, rows int, length time.Duration, rounds int) error {
-	results := make([]result, len(systems))
+	results, rates := make([]result, len(systems)), make([][]float64, len(systems))
 	for range rounds {
 		for i, s := range systems {
 			r, err := measure(ctx, s, w, clients, rows, length)
@@ -90,15 +94,21 @@ func compare(ctx context.Context, systems []*system, name string, w workload, cl
 				return fmt.Errorf("%s on %s: %w", name, s.name, err)
 			}
 			results[i].add(r)
+			rates[i] = append(rates[i], r.rate())
 		}
 	}
 	for i := range results {
 		r := &results[i]
 		fmt.Printf("%-8s %7d  %-10s %10.0f %9.3f %9.3f %9.3f %9.1f\n", name, clients, systems[i].name,
-			r.rate(), r.quantile(.5), r.quantile(.95), r.quantile(.99), r.cpuPerOp())
+			median(rates[i]), r.quantile(.5), r.quantile(.95), r.quantile(.99), r.cpuPerOp())
 	}
 	if len(results) == 2 {
-		fmt.Printf("%-8s %7d  %-10s %9.2f×\n", name, clients, "ratio", results[0].rate()/results[1].rate())
+		fmt.Printf("%-8s %7d  %-10s %9.2f×\n", name, clients, "ratio", median(rates[0])/median(rates[1]))
 	}
 	return nil
+}
+
+func median(values []float64) float64 {
+	sorted := slices.Sorted(slices.Values(values))
+	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
 }
