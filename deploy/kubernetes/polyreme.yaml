@@ -117,7 +117,7 @@ spec:
               app.kubernetes.io/instance: "polyreme"
       containers:
         - name: polyreme
-          image: "polyreme:0.3.0"
+          image: "polyreme:0.3.1"
           args:
             - start
             - --data=/data/node
