@@ -11,29 +11,47 @@ import (
 	"polyreme/raftlog"
 )
 
-// lastRelease is the commit of release 0.2.0, which has format 6.
-const lastRelease = "ac4a97279785a803daeabd6db466edece3e52b01"
+// A rollingRelease is one whose clusters can be upgraded node by node.
+type rollingRelease struct {
+	version, commit string
+	// takesBareRetention is set if the release stores a retention without a unit, which is seconds and may be meant as days.
+	takesBareRetention bool
+}
 
-// TestArchiveOfTheLastRelease has the binary of the last release write a manual backup and a continuous archive. Both are
+var rollingReleases = []rollingRelease{
+	{version: "0.2.0", commit: "ac4a97279785a803daeabd6db466edece3e52b01", takesBareRetention: true},
+	{version: "0.3.0", commit: "3d63f76df1b6c29c81de7815948159f2490282ad"},
+}
+
+// TestArchivesThroughUpgrades has the binary of a release write a manual backup and a continuous archive. Both are
 // restored. Then the cluster is upgraded node by node, and goes on with its archive without a gap, and
 // does not let it expire by a retention that lacks its unit.
-func TestArchiveOfTheLastRelease(t *testing.T) {
+func TestArchivesThroughUpgrades(t *testing.T) {
 	t.Parallel()
-	p, release, dir := program{t: t}, harness.ReleaseBinary(t, lastRelease), t.TempDir()
+	for _, r := range rollingReleases {
+		t.Run(r.version, r.archiveThroughUpgrade)
+	}
+}
+
+func (r rollingRelease) archiveThroughUpgrade(t *testing.T) {
+	t.Parallel()
+	p, release, dir := program{t: t}, harness.ReleaseBinary(t, r.commit), t.TempDir()
 	continuous, manual := filepath.Join(dir, "continuous"), filepath.Join(dir, "manual")
 	c := harness.StartProgram(t, release, 3)
 	first := c.Nodes[0]
 	released := func(args ...string) {
 		t.Helper()
 		if out, err := harness.Run(t, nil, release, append(args, "--http-addr", first.HTTP)...); err != nil {
-			t.Fatalf("polyreme %s of the last release: %v\n%s", strings.Join(args, " "), err, out)
+			t.Fatalf("polyreme %s of release %s: %v\n%s", strings.Join(args, " "), r.version, err, out)
 		}
 	}
 	first.MustQuery("CREATE DATABASE shop")
 	in(t, first, "shop", "CREATE TABLE t(n int PRIMARY KEY); INSERT INTO t VALUES (1)")
 	released("backup", "create", "--to", manual)
 	first.MustQuery("ALTER SYSTEM SET polyreme.archive_verify_interval = 0")
-	first.MustQuery("ALTER SYSTEM SET polyreme.archive_retention = 7") // which is seconds, and is meant as days
+	if r.takesBareRetention {
+		first.MustQuery("ALTER SYSTEM SET polyreme.archive_retention = 7")
+	}
 	first.MustQuery("ALTER SYSTEM SET polyreme.archive = '" + continuous + "'")
 	released("backup", "status", "--wait")
 	in(t, first, "shop", "INSERT INTO t VALUES (2)")
@@ -62,9 +80,11 @@ func TestArchiveOfTheLastRelease(t *testing.T) {
 	})
 	in(t, first, "shop", "INSERT INTO t VALUES (6)")
 	p.await(first)
-	eventually(t, "a warning of the retention", func() bool {
-		return strings.Contains(p.run("backup", "status", "--http-addr", first.HTTP), "archive_retention = 7, which is seconds")
-	})
+	if r.takesBareRetention {
+		eventually(t, "a warning of the retention", func() bool {
+			return strings.Contains(p.run("backup", "status", "--http-addr", first.HTTP), "archive_retention = 7, which is seconds")
+		})
+	}
 	var o archive.Overview
 	if p.decode(&o, "backup", "list", "--from", continuous); len(o.Windows) != 1 {
 		t.Errorf("the upgrade has left gaps: %v", o.Windows)

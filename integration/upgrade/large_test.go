@@ -3,6 +3,7 @@ package upgrade
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,8 +15,11 @@ import (
 
 // TestLargeChangesAmongReleases: while a cluster has nodes of two releases, each applies the data that the other sends ahead of an entry.
 func TestLargeChangesAmongReleases(t *testing.T) {
-	t.Parallel()
-	c := harness.StartProgram(t, releaseOf(raftlog.LastReleased).binary(t), 3)
+	forReleases(t, slices.DeleteFunc(slices.Clone(releases), func(r release) bool { return !r.rolls() }), largeChangesAmong)
+}
+
+func largeChangesAmong(t *testing.T, r release) {
+	c := harness.StartProgram(t, r.binary(t), 3)
 	restart(c.Nodes[2], current(t))
 	for i, n := range []*harness.Node{c.Nodes[0], c.Nodes[2]} {
 		conn := n.Connect()
@@ -25,7 +29,7 @@ func TestLargeChangesAmongReleases(t *testing.T) {
 			"CREATE INDEX ON t (n DESC, id)",
 			"CREATE UNIQUE INDEX CONCURRENTLY ON t (left(word, 32), nullif(id % 2, 0))",
 			"UPDATE t SET n = 1 WHERE id % 10 = 0",
-			// The last release stages these rows.
+			// Format 6 stages these rows.
 			"CREATE TABLE wide (word text); CREATE TABLE after (n int)",
 			"BEGIN; INSERT INTO wide VALUES (repeat('x', 300000)); INSERT INTO after VALUES (1); PREPARE TRANSACTION 'p'",
 			"COMMIT PREPARED 'p'",
@@ -42,7 +46,11 @@ func TestLargeChangesAmongReleases(t *testing.T) {
 	}
 	harness.CompareFiles(t, c.Nodes)
 	logged := kindsInLog(t, c.Nodes[2])
-	for _, kind := range []raftlog.OpKind{raftlog.OpStageExec, raftlog.OpFillPatch, raftlog.OpFillIndex, raftlog.OpAdoptTrees} {
+	kinds := []raftlog.OpKind{raftlog.OpFillTree, raftlog.OpAdoptTrees}
+	if r.format == raftlog.Version6 {
+		kinds = []raftlog.OpKind{raftlog.OpStageExec, raftlog.OpFillPatch, raftlog.OpFillIndex, raftlog.OpAdoptTrees}
+	}
+	for _, kind := range kinds {
 		if logged[kind] == 0 {
 			t.Errorf("no entry had to %s", kind)
 		}

@@ -16,6 +16,7 @@ var releases = []release{
 	{"cec7856cb209cf45041d5059774d94f26d0cb4d1", raftlog.Version1},
 	{"7e31454cbe3241273c6d164d260cae7e0310ca3b", raftlog.Version5},
 	{"ac4a97279785a803daeabd6db466edece3e52b01", raftlog.Version6},
+	{"3d63f76df1b6c29c81de7815948159f2490282ad", raftlog.Version7},
 }
 
 type release struct {
@@ -28,7 +29,21 @@ func (r release) String() string { return r.commit[:7] }
 // rolls tells whether a cluster of the release can be upgraded node by node.
 func (r release) rolls() bool { return r.format.Writable() }
 
-// releaseOf returns the release that has a format.
+// hasNewestFormat tells whether an upgrade from the release leaves the format as it is, so that the way back stays open.
+func (r release) hasNewestFormat() bool { return r.format == raftlog.Newest }
+
+// waitUpgraded waits until the upgrade of nodes that ran the release is complete.
+func (r release) waitUpgraded(t *testing.T, nodes ...*harness.Node) {
+	t.Helper()
+	if !r.hasNewestFormat() {
+		waitUpgraded(t, nodes...)
+	}
+	for _, n := range nodes {
+		n.WaitReady()
+	}
+}
+
+// releaseOf returns the first release that has a format.
 func releaseOf(format raftlog.Version) release {
 	return releases[slices.IndexFunc(releases, func(r release) bool { return r.format == format })]
 }

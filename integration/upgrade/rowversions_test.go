@@ -8,11 +8,11 @@ import (
 	"polyreme/raftlog"
 )
 
-// TestOldRowsGetVersions: the tables of the last release keep their rows as they are stored, and each later write changes xmin.
+// TestOldRowsGetVersions: the tables of release 0.2.0 keep their rows as they are stored, and each later write changes xmin.
 // A table that a prepared transaction uses during the upgrade gets versions when it is rewritten.
 func TestOldRowsGetVersions(t *testing.T) {
 	t.Parallel()
-	n := harness.StartProgram(t, releaseOf(raftlog.LastReleased).binary(t), 1).Nodes[0]
+	n := harness.StartProgram(t, releaseOf(raftlog.Version6).binary(t), 1).Nodes[0]
 	for i := range 40 { // more than fit into one entry
 		n.MustQuery(fmt.Sprintf("CREATE TABLE t%d AS SELECT 1 AS a", i))
 	}

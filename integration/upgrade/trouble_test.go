@@ -74,7 +74,7 @@ func TestChangedPublicSchema(t *testing.T) {
 			n := harness.StartProgram(t, r.binary(t), 1).Nodes[0]
 			n.MustQuery(change)
 			restart(n, current(t))
-			waitUpgraded(t, n)
+			r.waitUpgraded(t, n)
 			if got := n.MustQuery("SELECT nspname FROM pg_namespace WHERE oid = 2200"); got != want {
 				t.Errorf("after %s the schema is called %q, want %q", change, got, want)
 			}
@@ -163,9 +163,9 @@ func TestUnreadableCatalog(t *testing.T) {
 }
 
 // TestOlderReleaseIsRefused upgrades a cluster with TLS node by node. Its status names the releases
-// meanwhile. Afterwards the older release neither opens the data nor joins, and both sides say why.
+// meanwhile. Afterwards a release with an older format neither opens the data nor joins, and both sides say why.
 func TestOlderReleaseIsRefused(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, r release) {
+	forReleases(t, slices.DeleteFunc(slices.Clone(releases), release.hasNewestFormat), func(t *testing.T, r release) {
 		if !r.rolls() {
 			n := harness.StartProgram(t, current(t), 1).Nodes[0]
 			waitUpgraded(t, n)
@@ -207,6 +207,16 @@ func TestOlderReleaseIsRefused(t *testing.T) {
 		waitLogged(t, late, reason)
 		waitLogged(t, n1, "WARN.*refused.*"+reason)
 		checkRefusesData(t, n2, r)
+	})
+}
+
+// TestWayBack: a release with the same format opens what this one has stored.
+func TestWayBack(t *testing.T) {
+	forReleases(t, slices.DeleteFunc(slices.Clone(releases), func(r release) bool { return !r.hasNewestFormat() }), func(t *testing.T, r release) {
+		n := harness.StartProgram(t, current(t), 1).Nodes[0]
+		r.scripts(t, n, "fill")
+		restart(n, r.binary(t))
+		r.scripts(t, n, "use")
 	})
 }
 

@@ -123,8 +123,8 @@ func nodeByNode(t *testing.T, r release, c *harness.Cluster, forget func()) {
 	load.progress("after a new leader was killed")
 
 	restart(n1, current(t))
-	waitUpgraded(t, c.Nodes...)
-	load.progress("in the new format")
+	r.waitUpgraded(t, c.Nodes...)
+	load.progress("after the upgrade")
 	load.finish()
 }
 
