@@ -3,7 +3,8 @@ SHELL := bash
 .SHELLFLAGS := -eu -o pipefail -c
 export CGO_ENABLED := 0
 # The binary, the tests and the linters compile each package once, since all use the same flags.
-export GOFLAGS := $(filter-out -trimpath,$(shell go env GOFLAGS)) -trimpath
+# make lint runs go vet on everything, so go test need not run it again, with other flags and another cache.
+export GOFLAGS := $(filter-out -trimpath -vet=off,$(shell go env GOFLAGS)) -trimpath -vet=off
 
 # A Go with other Unicode tables does not build Polyreme (docs/decisions/0095), so it fetches the one that go.mod names.
 GO_NAMED := go$(shell sed -n 's/^go //p' go.mod)
@@ -25,7 +26,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 LDFLAGS  := -s -w
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation apps hostile hostile-states generated effects failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-encryption bench-restart bench-micro pg-compare regress regress-15 regress-15-short docker clean setup setup-long
+.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation isolation-15 apps hostile hostile-states generated effects failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-encryption bench-restart bench-micro pg-compare regress regress-15 regress-15-short docker clean setup setup-long
 
 build: ## the binary, static and stripped
 	go build -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -46,10 +47,10 @@ setup-long: ## and what make check-long needs besides: languages of drivers, a b
 	scripts/setup.sh --long
 
 check: ## all that CI runs, with the seconds of each step
-	@MAKE=$(MAKE) scripts/steps.sh setup build lint test sim regress regress-15-short integration
+	@MAKE=$(MAKE) scripts/steps.sh setup build test +lint sim regress regress-15-short integration
 
 check-long: ## the other tests: a release has to pass both
-	@MAKE=$(MAKE) scripts/steps.sh setup-long build race processors regress-15 integration-long pg-compare
+	@MAKE=$(MAKE) scripts/steps.sh setup-long build race processors regress-15 isolation isolation-15 integration-long pg-compare
 
 quick: ## the inner loop
 	go vet ./...
@@ -60,7 +61,7 @@ lint:
 	go vet -C integration/drivers/testdata/orm ./...
 	$(TOOL) staticcheck -tags apps,deployments,postgres18 ./...
 	test -z "$$($(TOOL) gofumpt -l $$(git ls-files '*.go' | grep -v /testdata/))"
-	go test -count=1 ./internal/tidy
+	go test -count=1 -timeout 0 ./internal/tidy
 
 test:
 	go test $$(go list ./... | grep -v -e /integration -e /simtest)
@@ -91,26 +92,28 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(MEMORY) go test -count=1 -timeout $(if $(SEEDS),0,30m) ./internal/simtest -sim.seeds=$(or $(SEEDS),0)
 
 # Each test of integration is run by exactly one of the next two targets, or by regress.
-LONG_PACKAGES := backup console drivers dumps extensions hostile manual monitoring psql replication security workloads
-RESTORES      := ^Test(Directory|ArchivesOfReleases|ArchiveOfTheLastRelease)$$
+LONG_PACKAGES := backup console drivers dumps extensions hostile manual monitoring psql replication workloads
+RESTORES      := ^Test(Directory|ArchivesOfReleases|ArchivesThroughUpgrades)$$
 
-integration: build ## real processes: clusters, upgrades, restores, schedules
+integration: build ## real processes: clusters, upgrades, restores, security, schedules, hostile states
 	export PG_VERSION=$(SUITE); scripts/pg-regress-sources.sh; go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v $(patsubst %,-e '/%$$',$(LONG_PACKAGES) regress random generated states))
 	go test -count=1 ./integration/backup -run '$(RESTORES)'
 	$(MEMORY) scripts/with-postgres.sh go test -count=1 ./integration/isolation/random
-	$(MEMORY) go test -count=1 ./integration/generated
+	$(MEMORY) go test -count=1 ./integration/generated ./integration/hostile/states
 
-integration-long: build ## drivers, psql, TLS, workloads, dumps, S3, the console, monitoring, the manual, hostile statements and three real programs
+integration-long: build ## drivers, psql, workloads, dumps, S3, the console, monitoring, the manual, hostile statements and three real programs
 	$(MEMORY) scripts/with-postgres.sh go test -count=1 -timeout 30m ./integration/isolation/random -themes testdata/more
 	go test -count=1 -timeout 30m $(addprefix ./integration/,$(filter-out backup,$(LONG_PACKAGES)))
 	go test -count=1 -timeout 30m ./integration/backup -skip '$(RESTORES)'
-	$(MEMORY) go test -count=1 ./integration/isolation/specs ./integration/hostile/states
 	go test -count=1 -tags postgres18 ./integration/transcript -run '^TestLevel18$$'
 	go test -count=1 -tags apps ./integration/apps -run 'TestApps/(node-pg-migrate|pg-boss|sequelize)'
 
-isolation: setup build ## PostgreSQL's isolation suite, with the sessions on three nodes (SPEC=nowait PG_VERSION=15)
+isolation: setup build ## PostgreSQL's isolation suite, with the sessions on three nodes (SPEC=nowait REWRITE=1 PG_VERSION=15)
 	export PG_VERSION=$(SUITE); scripts/pg-regress-sources.sh; $(MEMORY) go test -count=1 -timeout 60m -v ./integration/isolation/specs \
-	  -run 'TestSpecs/$(SPEC)' -all -keep $(CURDIR)/$(BIN)/isolation | grep -v '^=== '
+	  -run 'TestSpecs/$(SPEC)' -all -keep $(CURDIR)/$(BIN)/isolation $(if $(REWRITE),-rewrite) | grep -v '^=== '
+
+isolation-15: setup build ## the whole isolation suite of 15, at level 15
+	@$(MAKE) --no-print-directory isolation PG_VERSION=15
 
 apps: setup-long build ## real programs, installed and put to work (APP=river)
 	go test -count=1 -timeout 0 -v -tags apps ./integration/apps -run 'TestApps/$(APP)'
@@ -166,13 +169,13 @@ fuzz:
 	  go test -run '^$$' -fuzz "^$${target#*:}\$$" -fuzztime $(FUZZTIME) "./$${target%%:*}"; \
 	done
 
-bench: build ## throughput and latency beside PostgreSQL, in one run
+bench: build ## throughput and latency beside PostgreSQL, in one run (ROUNDS=5)
 	scripts/bench.sh
 	scripts/setup.sh sysbench
 	scripts/bench-transactions.sh
 	DELAY=1ms WORKLOADS="pgbench inserts counter" SCALES=4 CLIENTS="8 32" scripts/bench-transactions.sh
 
-bench-large: build ## statements over whole tables beside PostgreSQL, with probes (ROWS=500000 ONLY=COPY)
+bench-large: build ## statements over whole tables beside PostgreSQL, with probes and bounds (ROWS=500000 ONLY=COPY ROUNDS=5)
 	scripts/setup.sh curl
 	scripts/bench-large.sh
 
