@@ -12,6 +12,7 @@ type class int
 
 const (
 	same          class = iota
+	otherPlan           // same but for the text of a plan
 	accepted            // differs, for a reason in testdata/accepted.txt
 	otherNotices        // same but for notices and warnings
 	otherMessage        // the same SQLSTATE with other words
@@ -27,7 +28,7 @@ const (
 )
 
 var classNames = [classes]string{
-	"same", "accepted", "notices", "message", "sqlstate", "0A000", "refused", "err.foll.", "dif.foll.", "DIFFERENT", "SQLITE", "SILENT",
+	"same", "plan", "accepted", "notices", "message", "sqlstate", "0A000", "refused", "err.foll.", "dif.foll.", "DIFFERENT", "SQLITE", "SILENT",
 }
 
 // sqliteWords are messages that no PostgreSQL writes.
@@ -108,7 +109,7 @@ var orderBy = regexp.MustCompile(`(?i)order\s+by`)
 
 func rowsDifference(sql string, want, got Result) string {
 	w, g := lines(want, want.Volatile), lines(got, want.Volatile)
-	if slices.Equal(w, g) || len(w) != len(g) && slices.Contains(want.Volatile, true) {
+	if slices.Equal(w, g) {
 		return ""
 	}
 	slices.Sort(w)

@@ -2,6 +2,7 @@ package regress
 
 import (
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -59,6 +60,7 @@ func TestCompare(t *testing.T) {
 	}{
 		{"equal", "", one("SELECT 1", []string{"=1"}), one("SELECT 1", []string{"=1"}), same},
 		{"volatile", "", volatile, one("SELECT 1", []string{"=8"}), same},
+		{"volatile with a row more", "", volatile, one("SELECT 1", []string{"=8"}, []string{"=9"}), different},
 		{"null", "", one("SELECT 1", []string{"NULL"}), one("SELECT 1", []string{"=NULL"}), different},
 		{"no order", "select a from (select a from t order by a) s", one("", []string{"=1"}, []string{"=2"}), one("", []string{"=2"}, []string{"=1"}), same},
 		{"order", "select a from t order by a", one("", []string{"=1"}, []string{"=2"}), one("", []string{"=2"}, []string{"=1"}), different},
@@ -74,6 +76,80 @@ func TestCompare(t *testing.T) {
 	} {
 		if got, cause := compare(c.sql, c.want, c.got); got != c.class {
 			t.Errorf("%s: %s (%s), want %s", c.name, classNames[got], cause, classNames[c.class])
+		}
+	}
+}
+
+// TestGate pins the answers of a small file, and then changes one answer at a time.
+func TestGate(t *testing.T) {
+	all, err := readRules()
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows := func(values ...string) Answer {
+		r := Result{Names: []string{"a"}, Types: []uint32{25}, Tag: "SELECT"}
+		for _, v := range values {
+			r.Rows = append(r.Rows, []string{"=" + v})
+		}
+		return Answer{Results: []Result{r}}
+	}
+	const right, reasoned, plan, counter = "SELECT 1", "SELECT pg_relation_size('t')", "EXPLAIN TABLE t", "SELECT wal_bytes FROM pg_stat_wal"
+	ours := map[string]Answer{right: rows("1"), reasoned: rows("4096"), plan: rows("Index Scan"), counter: rows("7")}
+	play := func(changed string, answer Answer) *tally {
+		r := (&replayed{rules: all, spoiled: map[string]bool{}}).goOnWith("stats")
+		r.tally, r.player.numbers = newTally(), newTranslation("")
+		for _, sql := range []string{right, reasoned, plan, counter} {
+			got := ours[sql]
+			if sql == changed {
+				got = answer
+			}
+			r.note(Exchange{SQL: sql, Request: query(sql), Answer: rows("1")}, got, nil, false)
+		}
+		return &r.tally
+	}
+	was, err := parsePins(play("", Answer{}).pins("script", &pinFile{}).String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		name, sql string
+		answer    Answer
+		fails     bool
+	}{
+		{"nothing changes", right, rows("1"), false},
+		{"a right answer turns wrong", right, rows("2"), true},
+		{"an accepted answer changes", reasoned, rows("0"), true},
+		{"an accepted answer turns right", reasoned, rows("1"), true},
+		{"a plan changes", plan, rows("Sort", "Seq Scan"), false},
+		{"a plan fails", plan, Answer{Code: "0A000"}, true},
+		{"a counter changes", counter, rows("8"), false},
+		{"a counter has no row", counter, rows(), true},
+	} {
+		now := play(c.sql, c.answer)
+		changes := strings.Join(now.changes(was, now.pins("script", was)), "\n")
+		if c.fails && !strings.Contains(changes, c.sql) || !c.fails && changes != "" {
+			t.Errorf("%s: the gate says %q", c.name, changes)
+		}
+	}
+}
+
+func TestTranslation(t *testing.T) {
+	oid := func(number string) Answer {
+		return Answer{Results: []Result{{Types: []uint32{oidType}, Rows: [][]string{{"=" + number}}}}}
+	}
+	n := newTranslation("SELECT 100000;")
+	n.learn("", oid("100000"), oid("16400"))
+	n.learn("", oid("16401"), Answer{Code: "42P01"})
+	n.learn("SELECT txid_current() AS committed ", oid("900"), oid("5"))
+	for sql, want := range map[string]string{
+		"SELECT f('100000')":      "SELECT f('16400')",
+		"SELECT f('16401')":       "SELECT f('" + noSuchOID + "')",
+		"SELECT 100000;":          "SELECT 100000;",
+		"SELECT txid_status(900)": "SELECT txid_status(5)",
+		"SELECT 900":              "SELECT 900",
+	} {
+		if got := n.translate(sql); got != want {
+			t.Errorf("translate(%q) = %q, want %q", sql, got, want)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package regress
 
 import (
 	"flag"
-	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -32,7 +31,7 @@ func TestRegress(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	reasons, err := readReasons("testdata/accepted.txt")
+	rules, err := readRules()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,7 +47,7 @@ func TestRegress(t *testing.T) {
 	node.MustQuery("CREATE DATABASE " + database)
 	// PostgreSQL is through a file before its autovacuum wakes up. Here new statistics would come between any two statements, and change plans.
 	node.MustQuery("ALTER SYSTEM SET autovacuum = off")
-	setup := &replayed{file: setupFile, player: &player{oids: map[string]string{}}, reasons: reasons, spoiled: map[string]bool{}, tied: map[string][]string{}}
+	setup := &replayed{file: setupFile, player: &player{}, rules: rules, spoiled: map[string]bool{}, tied: map[string][]string{}}
 	setup.replay(t, node, oracle, []string{setupFile})
 	node.Stop()
 	r := report{setupFile: &setup.tally}
@@ -75,7 +74,10 @@ func TestRegress(t *testing.T) {
 	if *files != "" {
 		t.Log(r.String())
 	}
-	t.Run("scores", func(t *testing.T) { checkScores(t, r) })
+	t.Run("pins", func(t *testing.T) { checkPins(t, s, r) })
+	if *files == "" {
+		t.Run("patterns", func(t *testing.T) { checkPatterns(t, rules, r) })
+	}
 }
 
 // startCopy starts a node on a copy of the data of one that has stopped.
@@ -92,7 +94,7 @@ func startCopy(t *testing.T, of *harness.Node) *harness.Node {
 // goOnWith returns the state in which another file begins after r's.
 func (r *replayed) goOnWith(file string) *replayed {
 	next := &replayed{
-		file: file, player: &player{oids: maps.Clone(r.player.oids)}, reasons: r.reasons, spoiled: maps.Clone(r.spoiled), tied: map[string][]string{},
+		file: file, player: &player{}, rules: r.rules, spoiled: maps.Clone(r.spoiled), tied: map[string][]string{},
 	}
 	for name, group := range r.tied {
 		next.tied[name] = slices.Clone(group)
@@ -109,7 +111,12 @@ func (r *replayed) replay(t *testing.T, node *harness.Node, o *oracle, files []s
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.tally = tally{} // the prerequisites have their own
+		script, err := o.suite.script(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.player.numbers = newTranslation(script)
+		r.tally = newTally() // the prerequisites have their own
 		for _, e := range recording {
 			r.play(e)
 			if !node.Running() {
@@ -125,7 +132,7 @@ type replayed struct {
 	tally
 	file    string
 	player  *player
-	reasons []reason
+	rules   *rules
 	spoiled map[string]bool // objects that are not as in PostgreSQL
 	tied    map[string][]string
 	failed  string   // the last statement, if it was refused
@@ -134,17 +141,23 @@ type replayed struct {
 
 // play replays a request and judges the answer.
 func (r *replayed) play(e Exchange) {
+	got, silence := r.player.play(e)
+	lost, err := r.player.follow(e.Answer.Status)
+	if err != nil {
+		r.player.close()
+	}
+	r.note(e, got, silence, lost)
+}
+
+// note judges an answer, or the silence in its place. lost tells whether the node has lost a transaction that PostgreSQL has not.
+func (r *replayed) note(e Exchange, got Answer, silence error, lost bool) {
 	sql := e.SQL
 	if e.Connect {
 		sql = "(connect)"
 	}
-	got, err := r.player.play(e)
-	o := outcome{file: r.file, sql: sql}
-	if err != nil {
-		o.class, o.cause = silent, mask(err.Error())
-	} else {
-		o.class, o.cause = compare(sql, e.Answer, got)
-		o.detail = detail(e.Answer, got)
+	o := r.compare(sql, e.Answer, got)
+	if silence != nil {
+		o.class, o.cause = silent, mask(silence.Error())
 	}
 	r.judge(&o, e, got)
 	r.add(o)
@@ -153,19 +166,39 @@ func (r *replayed) play(e Exchange) {
 	}
 	names := changed(sql)
 	r.spoil(o, names, e.Answer)
-	r.player.learn(e.Answer, got)
+	r.player.numbers.learn(sql, e.Answer, got)
 	if r.block = append(r.block, names...); e.Answer.Status != 'T' {
 		r.block = nil
-	}
-	lost, err := r.player.follow(e.Answer.Status)
-	if err != nil {
-		r.player.close()
 	}
 	if lost || o.class == silent {
 		for _, name := range r.block {
 			r.spoiled[name] = true
 		}
 	}
+}
+
+// compare compares what a statement defines of its answer, and keeps ours for the pins.
+func (r *replayed) compare(sql string, want, got Answer) outcome {
+	o := outcome{file: r.file, key: r.keys.next(sql), sql: sql}
+	if reason := find(r.rules.undefined, r.file, sql); reason != nil {
+		want, got, r.used[reason] = want.withoutValues(), got.withoutValues(), true
+	}
+	o.class, o.cause = compare(sql, want, got)
+	if reason := find(r.rules.plans, r.file, sql); reason != nil {
+		want, got, r.used[reason] = want.withoutRows(), got.withoutRows(), true
+		if class, cause := compare(sql, want, got); class != same {
+			o.class, o.cause = class, cause
+		} else if o.class != same {
+			o.class = otherPlan
+		}
+	} else if o.class == same {
+		r.equal++
+	}
+	if o.class != same {
+		o.detail = detail(want, got)
+	}
+	r.answers[o.key] = func() string { return pinned(sql, got) }
+	return o
 }
 
 // spoil notes which objects are not as in PostgreSQL after a statement, names being
@@ -219,10 +252,14 @@ var catalog = regexp.MustCompile(`(?i)\b(pg_\w+|information_schema)\b`)
 
 // judge tells differences apart that have a reason or follow from an earlier one.
 func (r *replayed) judge(o *outcome, e Exchange, got Answer) {
-	if o.class == same || o.class >= foreign {
+	if o.class <= otherPlan || o.class >= foreign {
 		return
 	}
-	follows := mentions(o.sql+" "+got.Message+" "+e.Answer.Message, r.spoiled, nil) || r.player.unknownOID(o.sql) ||
+	reason := find(r.rules.accepted, o.file, o.sql)
+	if reason != nil && o.class != unsupported && o.class != refused {
+		r.used[reason] = true
+	}
+	follows := mentions(o.sql+" "+got.Message+" "+e.Answer.Message, r.spoiled, nil) || r.player.numbers.unknownOID(o.sql) ||
 		ends.MatchString(o.sql) && slices.ContainsFunc(r.block, func(name string) bool { return r.spoiled[name] }) ||
 		e.Request[0] == 'D' && r.failed == o.sql || // what has not been prepared
 		o.cause == otherRows && len(r.spoiled) > 0 && catalog.MatchString(o.sql)
@@ -236,69 +273,7 @@ func (r *replayed) judge(o *outcome, e Exchange, got Answer) {
 	case o.class == unsupported, o.class == refused:
 		return
 	}
-	line := strings.Join(strings.Fields(o.sql), " ")
-	for _, reason := range r.reasons {
-		if reason.pattern.MatchString(line) || reason.pattern.MatchString(o.file+": "+line) {
-			o.class, o.cause = accepted, classNames[o.class]+": "+reason.text
-			return
-		}
+	if reason != nil {
+		o.class, o.cause = accepted, classNames[o.class]+": "+reason.text
 	}
-}
-
-var scoreFile = "testdata/score" + strings.TrimPrefix(harness.SuiteVersion, "15") + ".txt"
-
-// A score is what a file has reached.
-type score struct{ same, different, sqlite int }
-
-// checkScores fails when a file is worse than it was.
-func checkScores(t *testing.T, r report) {
-	t.Helper()
-	scores := readScores(t)
-	for name, got := range r {
-		// Whether a plan has PostgreSQL's very text depends on the samples that the node has analyzed, so both outcomes count alike.
-		now := score{got.count[same] + got.count[accepted], got.count[different], got.count[foreign] + got.count[silent]}
-		was, known := scores[name]
-		if !known {
-			was = score{0, now.different, now.sqlite}
-		}
-		if !golden.Rewriting() && (now.same < was.same || now.different > was.different || now.sqlite > was.sqlite) {
-			t.Errorf("%s: %d answers as PostgreSQL or accepted, %d different, %d internal; it was %d, %d, %d",
-				name, now.same, now.different, now.sqlite, was.same, was.different, was.sqlite)
-			for _, o := range got.outcomes {
-				if o.class != accepted {
-					t.Logf("%s: %s: %s %s", classNames[o.class], clip(o.sql, 150), o.cause, o.detail)
-				}
-			}
-		}
-		scores[name] = score{max(was.same, now.same), min(was.different, now.different), min(was.sqlite, now.sqlite)}
-	}
-	if !golden.Rewriting() {
-		return
-	}
-	var b strings.Builder
-	b.WriteString("# file, answers as PostgreSQL or accepted, different answers, SQLite's words or no answer\n")
-	for _, name := range slices.Sorted(maps.Keys(scores)) {
-		s := scores[name]
-		fmt.Fprintf(&b, "%-24s %5d %5d %5d\n", name, s.same, s.different, s.sqlite)
-	}
-	if err := os.WriteFile(scoreFile, []byte(b.String()), 0o644); err != nil {
-		t.Fatal(err)
-	}
-}
-
-func readScores(t *testing.T) map[string]score {
-	t.Helper()
-	scores := map[string]score{}
-	data, err := os.ReadFile(scoreFile)
-	if err != nil && !os.IsNotExist(err) {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(string(data)) {
-		var name string
-		var s score
-		if _, err := fmt.Sscan(line, &name, &s.same, &s.different, &s.sqlite); err == nil {
-			scores[name] = s
-		}
-	}
-	return scores
 }

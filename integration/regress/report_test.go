@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"os"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -13,6 +11,7 @@ import (
 // An outcome is a statement whose answer is not PostgreSQL's.
 type outcome struct {
 	file   string
+	key    string // as in a pin
 	class  class
 	cause  string
 	sql    string
@@ -24,6 +23,16 @@ type tally struct {
 	statements int
 	count      [classes]int
 	outcomes   []outcome
+	// equal counts the answers that are PostgreSQL's, without plans. Whether a plan has PostgreSQL's text may depend on a sample.
+	equal int
+	// answers has, by the key of each statement, a function that writes our answer as a pin has it.
+	answers map[string]func() string
+	keys    keys
+	used    map[*reason]bool
+}
+
+func newTally() tally {
+	return tally{answers: map[string]func() string{}, keys: keys{}, used: map[*reason]bool{}}
 }
 
 func (t *tally) add(o outcome) {
@@ -152,45 +161,4 @@ func errorText(a Answer) string {
 		return "no error"
 	}
 	return a.Code + " " + clip(a.Message, 200)
-}
-
-// A reason is a pattern of statements, each written on one line, whose answers stay different.
-type reason struct {
-	pattern *regexp.Regexp
-	text    string
-}
-
-// readReasons reads testdata/accepted.txt: lines that begin with # are the reason for
-// the patterns after them.
-func readReasons(path string) ([]reason, error) {
-	data, err := os.ReadFile(path)
-	if err != nil {
-		return nil, err
-	}
-	var list []reason
-	text, after := "", false
-	for line := range strings.Lines(string(data)) {
-		line = strings.TrimSpace(line)
-		if words, ok := strings.CutPrefix(line, "#"); ok {
-			if after {
-				text, after = "", false
-			}
-			text = strings.TrimSpace(text + " " + strings.TrimSpace(words))
-			continue
-		}
-		if line == "" {
-			after = true
-			continue
-		}
-		pattern, err := regexp.Compile("(?is)" + line)
-		if err != nil {
-			return nil, err
-		}
-		if text == "" {
-			return nil, fmt.Errorf("%s: %q has no reason", path, line)
-		}
-		list = append(list, reason{pattern, text})
-		after = true
-	}
-	return list, nil
 }
