@@ -15,8 +15,23 @@
 // A file of testdata is a theme. Its three paragraphs make the tables, show their rows at the end, and list what
 // sessions may do: one statement in a line, or several that belong together. In these $k is the key of a row, $o
 // the other key, $w the session, and $v a value that no other line gets. A line that begins with # is a
-// comment. What is left out because Polyreme is known to differ is said there, and in differences_test.go. The
-// tests start a PostgreSQL of their own unless one is named.
+// comment.
+//
+// Each further paragraph is a mark: actions with which Polyreme is known to differ. A comment gives the reason.
+//
+//	known: reindex
+//	draw: REINDEX TABLE t
+//	like: ^TABLE t -- here: SELECT .* -- there: \(waits\)$
+//	a: BEGIN
+//	a: REINDEX TABLE t
+//	b: TABLE t
+//	a: COMMIT
+//
+// The tests run the theme once more for each mark, under the name THEME+MARK, and draw its actions with the others. A schedule may then
+// differ, but only after such an action, and only if the first difference matches a line "like". What follows it is not compared.
+// The lines of the sessions are an example, which has to differ in that way. So the test fails when the difference has been mended.
+//
+// The tests start a PostgreSQL of their own unless one is named.
 //
 //	go test ./integration/isolation/random -run /queue -seeds 500 -from 1000
 package random

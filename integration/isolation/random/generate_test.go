@@ -14,21 +14,37 @@ type theme struct {
 	schema   string
 	contents []string
 	actions  []string
+	marks    []*mark
+	// known is the mark whose actions are drawn with the others, or nil.
+	known *mark
 }
 
 func parseTheme(t *testing.T, text string) *theme {
 	text = regexp.MustCompile(`(?m)^#.*\n`).ReplaceAllString(text, "")
 	parts := strings.Split(strings.TrimSpace(text), "\n\n")
-	if len(parts) != 3 {
-		t.Fatalf("a theme has three paragraphs, not %d", len(parts))
+	if len(parts) < 3 {
+		t.Fatalf("a theme has three paragraphs before its marks, not %d", len(parts))
 	}
-	return &theme{parts[0], strings.Split(parts[1], "\n"), strings.Split(parts[2], "\n")}
+	th := &theme{schema: parts[0], contents: strings.Split(parts[1], "\n"), actions: strings.Split(parts[2], "\n")}
+	for _, paragraph := range parts[3:] {
+		m := parseMark(t, paragraph)
+		m.example.theme = th
+		th.marks = append(th.marks, m)
+	}
+	return th
+}
+
+// with returns a theme in which about every fourth action is one of a mark.
+func (th *theme) with(m *mark) *theme {
+	marked := slices.Repeat(m.actions, max(1, len(th.actions)/3/len(m.actions)))
+	return &theme{schema: th.schema, contents: th.contents, actions: slices.Concat(th.actions, marked), known: m}
 }
 
 // schedule has the messages of each session, and the order in which the sessions take turns. One that waits
 // takes its turn later.
 type schedule struct {
 	*theme
+	seed     uint64
 	messages [][]string
 	turns    []int
 }
@@ -40,26 +56,30 @@ type generator struct {
 }
 
 func generate(th *theme, seed uint64) *schedule {
-	g := &generator{Rand: rand.New(rand.NewPCG(seed, 1)), theme: th}
-	for {
-		if s, transactions := g.schedule(); !knownToDiffer(transactions) {
-			return s
-		}
-	}
+	return (&generator{Rand: rand.New(rand.NewPCG(seed, 1)), theme: th}).schedule()
 }
 
-func (g *generator) schedule() (s *schedule, transactions []string) {
+// drawAll returns a schedule for each seed.
+func drawAll(th *theme, draw func(*theme, uint64) *schedule) (schedules []*schedule) {
+	for seed := *from; seed < *from+*seeds; seed++ {
+		s := draw(th, seed)
+		s.seed = seed
+		schedules = append(schedules, s)
+	}
+	return schedules
+}
+
+func (g *generator) schedule() (s *schedule) {
 	s, g.value = &schedule{theme: g.theme}, 10
 	for who := range 2 + g.IntN(2) {
 		var messages []string
 		for range 1 + g.IntN(2) {
-			one := g.transaction(who)
-			messages, transactions = append(messages, one...), append(transactions, strings.Join(one, "; "))
+			messages = append(messages, g.transaction(who)...)
 		}
 		s.messages, s.turns = append(s.messages, messages), append(s.turns, slices.Repeat([]int{who}, len(messages))...)
 	}
 	g.Shuffle(len(s.turns), func(i, j int) { s.turns[i], s.turns[j] = s.turns[j], s.turns[i] })
-	return s, transactions
+	return s
 }
 
 var needsBlock = regexp.MustCompile("SAVEPOINT|LOCK TABLE")

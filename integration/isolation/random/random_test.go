@@ -53,35 +53,49 @@ func TestRandomSchedules(t *testing.T) {
 		return (&player{t: t, watcher: conns[0], conns: conns[1:], settle: settlePostgres}).play(s)
 	}
 	eachTheme(t, func(t *testing.T, th *theme) {
-		waits := 0
+		schedules := drawAll(th, generate)
+		if th.known != nil {
+			schedules = append(schedules, th.known.example)
+		}
 		var short, long []*player
 		var playing sync.WaitGroup
 		playing.Go(func() {
-			t.Run("long", func(t *testing.T) { long = onCluster(t, th, generate, "READ COMMITTED", true) })
+			t.Run("long", func(t *testing.T) { long = onCluster(t, schedules, "READ COMMITTED", true) })
 		})
-		t.Run("short", func(t *testing.T) { short = onCluster(t, th, generate, "READ COMMITTED", false) })
+		t.Run("short", func(t *testing.T) { short = onCluster(t, schedules, "READ COMMITTED", false) })
 		if playing.Wait(); len(short) != len(long) {
 			t.Fatal("not all schedules were played")
 		}
+		waits, known := 0, 0
 		for i, p := range short {
-			seed := *from + uint64(i)
-			s := generate(th, seed)
-			got, want := p.out.String(), onPostgres(t, s)
-			if got != want { // on a busy machine a check for deadlocks may come late
+			s, got := schedules[i], p.out.String()
+			name, isExample := fmt.Sprint("seed ", s.seed), th.known != nil && s == th.known.example
+			if isExample {
+				name = "the example of the mark"
+			}
+			want := onPostgres(t, s)
+			if got != want && !th.known.explains(diverge(got, want)) { // on a busy machine a check for deadlocks may come late
 				want = onPostgres(t, s)
 			}
-			if got != want {
-				t.Errorf("seed %d:\n%s", seed, difference(got, want))
-			} else if got = long[i].out.String(); got != want {
-				t.Errorf("seed %d, with long blocks:\n%s", seed, difference(got, want))
+			switch {
+			case got == want && isExample:
+				t.Errorf("the example of the mark no longer differs: make its actions ordinary ones, and keep it as a schedule\n%s", got)
+			case got != want && th.known.explains(diverge(got, want)):
+				known++
+			case got != want:
+				t.Errorf("%s:\n%v", name, diverge(got, want))
+				continue
+			}
+			if withLong := long[i].out.String(); withLong != got {
+				t.Errorf("%s, with long blocks here and short ones there:\n%v", name, diverge(withLong, got))
 			}
 			waits += strings.Count(want, "(waits)")
 		}
-		t.Logf("%d statements have waited", waits)
+		t.Logf("%d statements have waited, and %d schedules have met a known difference", waits, known)
 	}, "unordered")
 }
 
-// eachTheme runs a subtest for each theme, and for those in some sub-directories.
+// eachTheme runs a subtest for each theme, also in some sub-directories, and one more for each of its marks.
 func eachTheme(t *testing.T, test func(*testing.T, *theme), more ...string) {
 	files, _ := filepath.Glob(*themes + "/*.txt")
 	if len(files) == 0 {
@@ -92,18 +106,21 @@ func eachTheme(t *testing.T, test func(*testing.T, *theme), more ...string) {
 		files = append(files, found...)
 	}
 	for _, file := range files {
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
-			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			test(t, parseTheme(t, string(text)))
-		})
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		name, th := strings.TrimSuffix(filepath.Base(file), ".txt"), parseTheme(t, string(text))
+		for _, m := range th.marks {
+			marked := th.with(m)
+			t.Run(name+"+"+m.name, func(t *testing.T) { test(t, marked) })
+		}
+		t.Run(name, func(t *testing.T) { test(t, th) })
 	}
 }
 
-// onCluster plays a schedule for each seed, with a default level of isolation, and returns the players.
-func onCluster(t *testing.T, th *theme, draw func(*theme, uint64) *schedule, level string, long bool) (played []*player) {
+// onCluster plays schedules with a default level of isolation, and returns the players.
+func onCluster(t *testing.T, schedules []*schedule, level string, long bool) (played []*player) {
 	synctest.Test(t, func(t *testing.T) {
 		var conns []*pgconn.PgConn
 		nodes := sqltest.Start(t, sessionsMax).Nodes
@@ -114,11 +131,11 @@ func onCluster(t *testing.T, th *theme, draw func(*theme, uint64) *schedule, lev
 			must(t, conn, "SET default_transaction_isolation = '"+level+"'")
 		}
 		must(t, conns[0], ballast)
-		for seed := *from; seed < *from+*seeds; seed++ {
-			first := int(seed % sessionsMax) // which session is on the leader changes
+		for _, s := range schedules {
+			first := int(s.seed % sessionsMax) // which session is on the leader changes
 			p := &player{t: t, long: long, watcher: conns[sessionsMax], conns: slices.Concat(conns[first:sessionsMax], conns[:first])}
 			p.settle = settleCluster
-			p.play(draw(th, seed))
+			p.play(s)
 			played = append(played, p)
 			time.Sleep(gatesOpenAfter)
 		}
@@ -159,14 +176,4 @@ func settlePostgres(p *player) {
 		}
 	}
 	p.t.Fatalf("PostgreSQL does not answer:\n%s", &p.out)
-}
-
-// difference shows what happened up to the first line that differs.
-func difference(got, want string) string {
-	ours, theirs := strings.Split(got, "\n"), strings.Split(want, "\n")
-	at := 0
-	for ours[at] == theirs[at] {
-		at++
-	}
-	return fmt.Sprintf("%s\nPolyreme:   %s\nPostgreSQL: %s", strings.Join(ours[:at], "\n"), ours[at], theirs[at])
 }

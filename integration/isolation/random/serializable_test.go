@@ -29,7 +29,7 @@ func TestRandomSerializable(t *testing.T) {
 	eachTheme(t, func(t *testing.T, th *theme) {
 		t.Parallel()
 		th.actions = slices.DeleteFunc(th.actions, notSerial.MatchString)
-		played, several := onCluster(t, th, generateSerializable, "SERIALIZABLE", false), 0
+		played, several := onCluster(t, drawAll(th, generateSerializable), "SERIALIZABLE", false), 0
 		turn.Lock()
 		defer turn.Unlock()
 		for i, p := range played {
@@ -51,7 +51,7 @@ func TestRandomSerializable(t *testing.T) {
 
 // generateSerializable draws a schedule whose blocks all have the default level of their sessions.
 func generateSerializable(th *theme, seed uint64) *schedule {
-	s, _ := (&generator{Rand: rand.New(rand.NewPCG(seed, 2)), theme: th}).schedule()
+	s := (&generator{Rand: rand.New(rand.NewPCG(seed, 2)), theme: th}).schedule()
 	for _, messages := range s.messages {
 		for i := range messages {
 			messages[i] = strings.TrimSuffix(messages[i], " ISOLATION LEVEL REPEATABLE READ")
