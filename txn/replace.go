@@ -99,10 +99,16 @@ func (t *Transaction) standOnNewest(ctx context.Context, tables []uint32) error 
 	if t.space.imported == 0 && !t.node.Store.Changed(t.existing(tables), t.space.Index) {
 		return nil
 	}
-	if err := t.rebase(ctx); err != nil {
+	t.duties.due = false // A deferred key has to hold only after the last step.
+	err := t.rebase(ctx)
+	if t.duties.due = true; err != nil {
 		return err
 	}
-	return t.checkForeignKeys(ctx, nil)
+	violation := t.checkForeignKeys(ctx, nil)
+	if violation == nil {
+		return nil
+	}
+	return cmp.Or(t.rebase(ctx), violation) // The step at which the key fails tells whether that is a conflict.
 }
 
 // sentAhead are the tables that go ahead of an entry.
