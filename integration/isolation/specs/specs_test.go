@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -29,8 +30,9 @@ const (
 	// database has the name that PostgreSQL's own runs give it, which one spec relies on.
 	database = "isolation_regression"
 
-	// specLimit ends a spec in whose permutations steps wait that should not.
-	specLimit = 90 * time.Second
+	// silenceLimit ends a spec that prints nothing for so long. isolationtester cancels a step after 20 seconds, but waits for ever
+	// in a teardown. There is no limit for the whole spec, or its output would depend on the speed of the machine.
+	silenceLimit = 45 * time.Second
 
 	// manyPermutations is the size of expected output from which a spec counts as slow.
 	manyPermutations = 40 << 10
@@ -43,7 +45,7 @@ func TestSpecs(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no isolation suite in %s: run make setup", dir)
 	}
-	reasons := differences(t)
+	known := differences(t)
 	cluster := harness.Prepare(t, 0)
 	for range 3 {
 		cluster.Add("--postgres-version", harness.SuiteVersion)
@@ -55,15 +57,15 @@ func TestSpecs(t *testing.T) {
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".spec")
 		expected := expectedOutputs(t, dir, name)
-		reason, listed := reasons[name]
-		_, mostly := reasons[name+"?"]
-		if !*all && (listed || mostly || len(expected[0]) > manyPermutations) {
+		d, listed := known[name]
+		delete(known, name)
+		if !*all && (listed || len(expected[0]) > manyPermutations) {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
 			spec := read(t, file)
 			cluster.Nodes[0].MustQuery("CREATE DATABASE " + database)
-			got := run(t, tester, spec, address)
+			got := run(t, tester, d.shorten(spec), address)
 			cluster.Nodes[0].MustQuery("DROP DATABASE " + database + " WITH (FORCE)")
 			kind := 0
 			if strings.Contains(strings.ToUpper(spec), "SERIALIZABLE") {
@@ -72,16 +74,21 @@ func TestSpecs(t *testing.T) {
 			ran[kind]++
 			if slices.ContainsFunc(expected, func(want string) bool { return slices.Equal(sortRows(want), sortRows(got)) }) {
 				passed[kind]++
-				if listed {
-					t.Errorf("it passes: take it out of %s (%s)", differencesFile, reason)
+				if listed && !d.mayPass {
+					t.Errorf("it passes: take it out of %s, and delete %s (%s)", differencesFile, pinPath(name), d.reason)
 				}
 				return
 			}
 			save(t, name, got)
-			if !listed && !mostly {
+			if listed {
+				checkPin(t, name, got, expected[0])
+			} else {
 				t.Errorf("the output differs (-want +got):\n%s", cmp.Diff(sortRows(expected[0]), sortRows(got)))
 			}
 		})
+	}
+	for name := range known {
+		t.Errorf("%s lists %s, which the suite does not have", differencesFile, name)
 	}
 	t.Logf("passed: %d of %d specs that do not name SERIALIZABLE, %d of %d that do", passed[0], ran[0], passed[1], ran[1])
 }
@@ -96,23 +103,58 @@ func read(t *testing.T, file string) string {
 
 var differencesFile = "testdata/differences" + strings.TrimPrefix(harness.SuiteVersion, "15") + ".txt"
 
-// differences returns the reason for each spec that is known to differ. In the file a line with the
+// A difference is what is known of a spec that does not pass.
+type difference struct {
+	reason  string
+	mayPass bool // Chance decides whether the output is the expected one or the pinned one.
+	// permutations is how many of the spec's permutations are run. All are if it is 0.
+	permutations int
+}
+
+var listedName = regexp.MustCompile(`^([\w-]+)(\?)?(?::(\d+))?$`)
+
+// shorten returns a spec without the permutations that are not to run. Each permutation has to be one line.
+func (d difference) shorten(spec string) string {
+	var b strings.Builder
+	count := 0
+	for line := range strings.Lines(spec) {
+		if strings.HasPrefix(line, "permutation") {
+			if count++; d.permutations > 0 && count > d.permutations {
+				continue
+			}
+		}
+		b.WriteString(line)
+	}
+	return b.String()
+}
+
+// differences returns the specs that are known to differ. In the file a line with the
 // names of specs is followed by indented lines with their reason.
-func differences(t *testing.T) map[string]string {
-	reasons := map[string]string{}
+func differences(t *testing.T) map[string]difference {
+	known := map[string]difference{}
 	var names []string
 	for line := range strings.Lines(read(t, differencesFile)) {
 		switch {
 		case strings.HasPrefix(line, "#"):
 		case strings.HasPrefix(line, " "):
 			for _, name := range names {
-				reasons[name] += strings.TrimSpace(line) + " "
+				d := known[name]
+				d.reason += strings.TrimSpace(line) + " "
+				known[name] = d
 			}
 		default:
-			names = strings.Fields(line)
+			names = nil
+			for _, word := range strings.Fields(line) {
+				m := listedName.FindStringSubmatch(word)
+				if m == nil {
+					t.Fatalf("%s: %q is not the name of a spec", differencesFile, word)
+				}
+				permutations, _ := strconv.Atoi(m[3])
+				names, known[m[1]] = append(names, m[1]), difference{mayPass: m[2] != "", permutations: permutations}
+			}
 		}
 	}
-	return reasons
+	return known
 }
 
 // expectedOutputs returns the outputs that the suite accepts for a spec, the usual one first.
@@ -127,20 +169,32 @@ func expectedOutputs(t *testing.T, dir, name string) []string {
 
 // run returns what isolationtester prints for a spec. If it gives up, its output says so.
 func run(t *testing.T, tester, spec string, address *net.TCPAddr) string {
-	ctx, cancel := context.WithTimeout(t.Context(), specLimit)
+	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
+	output := &watchedOutput{silence: time.AfterFunc(silenceLimit, cancel)}
+	defer output.silence.Stop()
 	cmd := exec.CommandContext(ctx, tester, fmt.Sprintf("host=%s port=%d user=postgres dbname=%s sslmode=disable", address.IP, address.Port, database))
 	cmd.Env = append(os.Environ(), "PGISOLATIONTIMEOUT=20", "PG_TEST_TIMEOUT_DEFAULT=10", "PGTZ=America/Los_Angeles", "PGDATESTYLE=Postgres, MDY")
 	cmd.Stdin = strings.NewReader(spec)
-	var output bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &output, &output
+	cmd.Stdout, cmd.Stderr = output, output
 	if err := cmd.Start(); err != nil {
 		t.Fatalf("%v: run make setup", err)
 	}
 	if err := cmd.Wait(); err != nil {
-		fmt.Fprintln(&output, err)
+		fmt.Fprintln(output, err)
 	}
-	return output.String()
+	return output.text.String()
+}
+
+// A watchedOutput starts a timer anew with each write.
+type watchedOutput struct {
+	text    bytes.Buffer
+	silence *time.Timer
+}
+
+func (w *watchedOutput) Write(data []byte) (int, error) {
+	w.silence.Reset(silenceLimit)
+	return w.text.Write(data)
 }
 
 var (
