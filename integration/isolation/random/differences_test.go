@@ -60,9 +60,14 @@ func (s *schedule) add(who int, sql string) {
 	s.messages[who], s.turns = append(s.messages[who], sql), append(s.turns, who)
 }
 
-// explains tells whether a divergence is the known difference. A nil mark explains nothing.
+// tolerates tells whether a divergence is one that a mark of the theme describes. Without marked actions none is tolerated.
+func (th *theme) tolerates(d divergence) bool {
+	return th.known != nil && slices.ContainsFunc(th.marks, func(m *mark) bool { return m.explains(d) })
+}
+
+// explains tells whether a divergence is the known difference.
 func (m *mark) explains(d divergence) bool {
-	return m != nil && m.sent.MatchString(d.before) && slices.ContainsFunc(m.shapes, func(shape *regexp.Regexp) bool {
+	return m.sent.MatchString(d.before) && slices.ContainsFunc(m.shapes, func(shape *regexp.Regexp) bool {
 		return slices.ContainsFunc(d.lines, shape.MatchString)
 	})
 }

@@ -37,7 +37,7 @@ func parseTheme(t *testing.T, text string) *theme {
 // with returns a theme in which about every fourth action is one of a mark.
 func (th *theme) with(m *mark) *theme {
 	marked := slices.Repeat(m.actions, max(1, len(th.actions)/3/len(m.actions)))
-	return &theme{schema: th.schema, contents: th.contents, actions: slices.Concat(th.actions, marked), known: m}
+	return &theme{schema: th.schema, contents: th.contents, actions: slices.Concat(th.actions, marked), marks: th.marks, known: m}
 }
 
 // schedule has the messages of each session, and the order in which the sessions take turns. One that waits

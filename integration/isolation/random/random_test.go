@@ -74,13 +74,13 @@ func TestRandomSchedules(t *testing.T) {
 				name = "the example of the mark"
 			}
 			want := onPostgres(t, s)
-			if got != want && !th.known.explains(diverge(got, want)) { // on a busy machine a check for deadlocks may come late
+			if got != want && !th.tolerates(diverge(got, want)) { // on a busy machine a check for deadlocks may come late
 				want = onPostgres(t, s)
 			}
 			switch {
 			case got == want && isExample:
 				t.Errorf("the example of the mark no longer differs: make its actions ordinary ones, and keep it as a schedule\n%s", got)
-			case got != want && th.known.explains(diverge(got, want)):
+			case got != want && th.tolerates(diverge(got, want)):
 				known++
 			case got != want:
 				t.Errorf("%s:\n%v", name, diverge(got, want))
