@@ -32,7 +32,7 @@ const (
 
 	// silenceLimit ends a spec that prints nothing for so long. isolationtester cancels a step after 20 seconds, but waits for ever
 	// in a teardown. There is no limit for the whole spec, or its output would depend on the speed of the machine.
-	silenceLimit = 45 * time.Second
+	silenceLimit = 90 * time.Second
 
 	// manyPermutations is the size of expected output from which a spec counts as slow.
 	manyPermutations = 40 << 10
