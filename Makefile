@@ -26,7 +26,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 LDFLAGS  := -s -w
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation isolation-15 apps hostile hostile-states generated effects failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-encryption bench-restart bench-micro pg-compare regress regress-15 regress-15-short docker clean setup setup-long
+.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation isolation-15 apps hostile hostile-states generated effects migrations failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-encryption bench-restart bench-micro pg-compare regress regress-15 regress-15-short docker clean setup setup-long
 
 build: ## the binary, static and stripped
 	go build -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -64,7 +64,7 @@ lint:
 	go test -count=1 -timeout 0 ./internal/tidy
 
 test:
-	go test $$(go list ./... | grep -v -e /integration -e /simtest)
+	go test -timeout 30m $$(go list ./... | grep -v -e /integration -e /simtest)
 
 # All timers of a synctest bubble share one state of the race detector, which ends with
 # SIGSEGV in StackDepot::Put when two processors run them at once (Go 1.26): -cpu 1. What
@@ -98,8 +98,8 @@ RESTORES      := ^Test(Directory|ArchivesOfReleases|ArchivesThroughUpgrades)$$
 integration: build ## real processes: clusters, upgrades, restores, security, schedules, hostile states
 	export PG_VERSION=$(SUITE); scripts/pg-regress-sources.sh; go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v $(patsubst %,-e '/%$$',$(LONG_PACKAGES) regress random generated states))
 	go test -count=1 ./integration/backup -run '$(RESTORES)'
-	$(MEMORY) scripts/with-postgres.sh go test -count=1 ./integration/isolation/random
-	$(MEMORY) go test -count=1 ./integration/generated ./integration/hostile/states
+	$(MEMORY) scripts/with-postgres.sh go test -count=1 -timeout 30m ./integration/isolation/random
+	$(MEMORY) go test -count=1 -timeout 30m ./integration/generated ./integration/hostile/states
 
 integration-long: build ## drivers, psql, workloads, dumps, S3, the console, monitoring, the manual, hostile statements and three real programs
 	$(MEMORY) scripts/with-postgres.sh go test -count=1 -timeout 30m ./integration/isolation/random -themes testdata/more
@@ -136,6 +136,9 @@ generated: setup-long ## generated schemas and statements here and on PostgreSQL
 
 effects: setup ## generated writes here and on PostgreSQL: which functions and triggers run, in which order (TIME=1h FROM=1000)
 	$(MEMORY) go test -count=1 -timeout 0 -v ./integration/generated -run Effects -time $(or $(TIME),10m) -from $(or $(FROM),1000) | grep -v -e '^=== ' -e '^ *--- PASS'
+
+migrations: setup ## generated migrations beside two other sessions, here and on PostgreSQL (SEEDS=500 FROM=1000)
+	$(MEMORY) go test -count=1 -timeout 0 -v ./integration/isolation/random -run Migrations -seeds $(or $(SEEDS),500) -from $(or $(FROM),1000)
 
 failover: build ## the profile datacenter: no election under full load, and how long a dead leader costs (TIME=1h DEATHS=20)
 	go test -count=1 -timeout 0 -v ./integration/cluster -run 'TestFailover$$' -failover.judge -failover.time=$(or $(TIME),1h) -failover.deaths=$(or $(DEATHS),20)

@@ -2,7 +2,7 @@
 // and three sessions at READ COMMITTED and REPEATABLE READ, and runs each on PostgreSQL and on three nodes in
 // the test's process, every session on a node of its own. The same statements must wait, all must give the same
 // answers, and the same rows must be left. Only the order of rows is not compared. The nodes play each schedule a second time with
-// long blocks, which get the changes of others in other ways than short ones.
+// long blocks, which get the changes of others in other ways than short ones, and a third time with little memory.
 //
 // At SERIALIZABLE Polyreme may refuse and wait where PostgreSQL does not. So there the schedules run on the nodes
 // alone, and PostgreSQL looks for an order of the transactions that have committed, one after the other, in which
@@ -11,6 +11,9 @@
 // Crowds of six sessions send such statements without taking turns. Nothing is compared then, but none may get 40001.
 // The themes in testdata/crowds are for them alone. Those in testdata/more run with -themes testdata/more, as in make check-long.
 // A theme in a sub-directory "unordered" shows the values of sequences, which belong to no serial order.
+//
+// TestMigrations has a generator of its own. One session runs blocks of DDL, backfills, temporary tables, savepoints and cursors, while two
+// others write and run DDL. testdata/migrations/known.txt pins the first difference of each seed that has one.
 //
 // A file of testdata is a theme. Its three paragraphs make the tables, show their rows at the end, and list what
 // sessions may do: one statement in a line, or several that belong together. In these $k is the key of a row, $o

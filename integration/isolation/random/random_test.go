@@ -1,6 +1,7 @@
 package random
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -38,7 +39,8 @@ const (
 	endsAfter       = 20 * time.Second
 )
 
-func TestRandomSchedules(t *testing.T) {
+// postgresPlayer returns what plays a schedule on PostgreSQL, and gives the transcript.
+func postgresPlayer(t *testing.T) func(*testing.T, *schedule) string {
 	config, err := pgconn.ParseConfig(golden.NeedsOracle(t))
 	if err != nil {
 		t.Fatal(err)
@@ -49,21 +51,28 @@ func TestRandomSchedules(t *testing.T) {
 	for range sessionsMax + 1 {
 		conns = append(conns, connect(t, config))
 	}
-	onPostgres := func(t *testing.T, s *schedule) string {
+	return func(t *testing.T, s *schedule) string {
 		return (&player{t: t, watcher: conns[0], conns: conns[1:], settle: settlePostgres}).play(s)
 	}
+}
+
+func TestRandomSchedules(t *testing.T) {
+	onPostgres := postgresPlayer(t)
 	eachTheme(t, func(t *testing.T, th *theme) {
 		schedules := drawAll(th, generate)
 		if th.known != nil {
 			schedules = append(schedules, th.known.example)
 		}
-		var short, long []*player
+		var short, long, cramped []*player
 		var playing sync.WaitGroup
 		playing.Go(func() {
-			t.Run("long", func(t *testing.T) { long = onCluster(t, schedules, "READ COMMITTED", true) })
+			t.Run("long", func(t *testing.T) { long = onCluster(t, schedules, manner{long: true}) })
 		})
-		t.Run("short", func(t *testing.T) { short = onCluster(t, schedules, "READ COMMITTED", false) })
-		if playing.Wait(); len(short) != len(long) {
+		playing.Go(func() {
+			t.Run("cramped", func(t *testing.T) { cramped = onCluster(t, schedules, manner{cramped: true}) })
+		})
+		t.Run("short", func(t *testing.T) { short = onCluster(t, schedules, manner{}) })
+		if playing.Wait(); len(short) != len(long) || len(short) != len(cramped) {
 			t.Fatal("not all schedules were played")
 		}
 		waits, known := 0, 0
@@ -88,6 +97,9 @@ func TestRandomSchedules(t *testing.T) {
 			}
 			if withLong := long[i].out.String(); withLong != got {
 				t.Errorf("%s, with long blocks here and short ones there:\n%v", name, diverge(withLong, got))
+			}
+			if withLittle := cramped[i].out.String(); withLittle != got {
+				t.Errorf("%s, with little memory here and the usual there:\n%v", name, diverge(withLittle, got))
 			}
 			waits += strings.Count(want, "(waits)")
 		}
@@ -119,21 +131,28 @@ func eachTheme(t *testing.T, test func(*testing.T, *theme), more ...string) {
 	}
 }
 
-// onCluster plays schedules with a default level of isolation, and returns the players.
-func onCluster(t *testing.T, schedules []*schedule, level string, long bool) (played []*player) {
+// manner is how the nodes play schedules.
+type manner struct {
+	level   string // the default level of isolation; "" is READ COMMITTED
+	long    bool   // player.long
+	cramped bool   // sqltest.Options.Cramped
+}
+
+// onCluster plays schedules, and returns the players.
+func onCluster(t *testing.T, schedules []*schedule, how manner) (played []*player) {
 	synctest.Test(t, func(t *testing.T) {
 		var conns []*pgconn.PgConn
-		nodes := sqltest.Start(t, sessionsMax).Nodes
+		nodes := sqltest.StartWith(t, sessionsMax, sqltest.Options{Cramped: how.cramped}).Nodes
 		for _, n := range append(nodes, nodes[0]) {
 			conns = append(conns, connect(t, n.Config()))
 		}
 		for _, conn := range conns[:sessionsMax] {
-			must(t, conn, "SET default_transaction_isolation = '"+level+"'")
+			must(t, conn, "SET default_transaction_isolation = '"+cmp.Or(how.level, "READ COMMITTED")+"'")
 		}
 		must(t, conns[0], ballast)
 		for _, s := range schedules {
 			first := int(s.seed % sessionsMax) // which session is on the leader changes
-			p := &player{t: t, long: long, watcher: conns[sessionsMax], conns: slices.Concat(conns[first:sessionsMax], conns[:first])}
+			p := &player{t: t, long: how.long, watcher: conns[sessionsMax], conns: slices.Concat(conns[first:sessionsMax], conns[:first])}
 			p.settle = settleCluster
 			p.play(s)
 			played = append(played, p)

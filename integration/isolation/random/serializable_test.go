@@ -29,7 +29,7 @@ func TestRandomSerializable(t *testing.T) {
 	eachTheme(t, func(t *testing.T, th *theme) {
 		t.Parallel()
 		th.actions = slices.DeleteFunc(th.actions, notSerial.MatchString)
-		played, several := onCluster(t, drawAll(th, generateSerializable), "SERIALIZABLE", false), 0
+		played, several := onCluster(t, drawAll(th, generateSerializable), manner{level: "SERIALIZABLE"}), 0
 		turn.Lock()
 		defer turn.Unlock()
 		for i, p := range played {
