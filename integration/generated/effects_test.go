@@ -30,8 +30,8 @@ func TestEffects(t *testing.T) {
 	}
 	succeeded, notices := 0, 0
 	for seed, end := *from, time.Now().Add(*duration); seed < *from+*effectSeeds && *duration == 0 || time.Now().Before(end); seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			g, cluster := &generator{random: rand.New(rand.NewPCG(uint64(seed), 1))}, sqltest.Start(t, 2)
+		runSeed(t, seed, func(t *testing.T, options sqltest.Options) {
+			g, cluster := &generator{random: rand.New(rand.NewPCG(uint64(seed), 1))}, sqltest.StartWith(t, 2, options)
 			theirs, ours := listenTo(t, oracle), listenTo(t, cluster.Nodes[0].Config())
 			cluster.Nodes[1].Query("SELECT") // a query waits until the node has the new database, and a login only for a second
 			replica := (&run{t: t}).connect(cluster.Nodes[1].Config(), "effects")

@@ -43,8 +43,8 @@ func TestSeeds(t *testing.T) {
 	oracle, kinds, counts := golden.NeedsOracle(t), readGrammar(t), &tally{refusals: map[string]int{}}
 	stopAutovacuum(t, oracle)
 	for seed, end := *from, time.Now().Add(*duration); seed < *from+*seeds && *duration == 0 || time.Now().Before(end); seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			r := start(t, oracle, kinds, seed)
+		runSeed(t, seed, func(t *testing.T, options sqltest.Options) {
+			r := start(t, oracle, kinds, seed, options)
 			r.tally = counts
 			r.makeSchema()
 			for range *statements {
@@ -63,6 +63,14 @@ func TestSeeds(t *testing.T) {
 		counts.same, counts.withRows, counts.failed, counts.open, counts.different, counts.smithed)
 	for _, message := range slices.Sorted(maps.Keys(counts.refusals)) {
 		t.Logf("%d refused: %s", counts.refusals[message], message)
+	}
+}
+
+// runSeed runs the test of a seed. Every third seed runs again with so little memory that ten rows take the ways for large data.
+func runSeed(t *testing.T, seed int, test func(*testing.T, sqltest.Options)) {
+	t.Run(fmt.Sprint(seed), func(t *testing.T) { test(t, sqltest.Options{}) })
+	if seed%3 == 0 {
+		t.Run(fmt.Sprint(seed, "-cramped"), func(t *testing.T) { test(t, sqltest.Options{Cramped: true}) })
 	}
 }
 
@@ -114,12 +122,12 @@ var plans = []string{
 	"SET enable_hashjoin = off; SET enable_nestloop = off",
 }
 
-func start(t *testing.T, oracle string, kinds grammar, seed int) *run {
+func start(t *testing.T, oracle string, kinds grammar, seed int, options sqltest.Options) *run {
 	config, err := pgconn.ParseConfig(oracle)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &run{t: t, oracle: config, cluster: sqltest.Start(t, 2)}
+	r := &run{t: t, oracle: config, cluster: sqltest.StartWith(t, 2, options)}
 	r.generator = &generator{random: rand.New(rand.NewPCG(uint64(seed), 0)), kinds: kinds, functions: map[*kind][]string{}}
 	r.theirs, r.ours = r.newDatabase(config, "generated"), r.newDatabase(r.cluster.Nodes[0].Config(), "generated")
 	r.theirs.lax = "coalesce"
