@@ -41,6 +41,8 @@
 //
 // What a transaction does to temporary tables stays with its session (local.go, needs.go).
 //
+// Tests compare what a transaction sees when COMMIT begins with what the log stores (probes.go).
+//
 // # How a query runs
 //
 // The first row that fits counts (Client.queryWay):
