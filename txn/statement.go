@@ -55,7 +55,7 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	} else if err != nil {
 		return result, err
 	}
-	if outdated && (p.Plan.Volatile || t.repeatableRead()) {
+	if outdated {
 		t.noteProvisional(p.Plan)
 	}
 	for i := 0; !st.Local() && i < len(st.Operations); i++ {
