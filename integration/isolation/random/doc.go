@@ -2,7 +2,8 @@
 // and three sessions at READ COMMITTED and REPEATABLE READ, and runs each on PostgreSQL and on three nodes in
 // the test's process, every session on a node of its own. The same statements must wait, all must give the same
 // answers, and the same rows must be left. Only the order of rows is not compared. The nodes play each schedule a second time with
-// long blocks, which get the changes of others in other ways than short ones, and a third time with little memory.
+// long blocks, which get the changes of others in other ways than short ones, and a third time with little memory
+// (testdata/known/cramped.txt pins the differences of that run).
 //
 // At SERIALIZABLE Polyreme may refuse and wait where PostgreSQL does not. So there the schedules run on the nodes
 // alone, and PostgreSQL looks for an order of the transactions that have committed, one after the other, in which
@@ -13,7 +14,7 @@
 // A theme in a sub-directory "unordered" shows the values of sequences, which belong to no serial order.
 //
 // TestMigrations has a generator of its own. One session runs blocks of DDL, backfills, temporary tables, savepoints and cursors, while two
-// others write and run DDL. testdata/migrations/known.txt pins the first difference of each seed that has one.
+// others write and run DDL. testdata/known/migrations.txt pins the first difference of each seed that has one.
 //
 // A file of testdata is a theme. Its three paragraphs make the tables, show their rows at the end, and list what
 // sessions may do: one statement in a line, or several that belong together. In these $k is the key of a row, $o

@@ -2,7 +2,6 @@ package random
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -11,14 +10,14 @@ import (
 
 const (
 	// knownMigrations has those of the first seeds that differ from PostgreSQL, each with its first difference.
-	knownMigrations = "testdata/migrations/known.txt"
+	knownMigrations = "testdata/known/migrations.txt"
 	// pinnedSeeds is how many seeds that file is about.
 	pinnedSeeds = 30
 )
 
 // TestMigrations plays generated migrations beside two other sessions, with the usual memory and with little.
 func TestMigrations(t *testing.T) {
-	onPostgres, known := postgresPlayer(t), readKnownMigrations(t)
+	onPostgres, known := postgresPlayer(t), readPinned(t, knownMigrations)
 	schedules := drawAll(migrationTheme, drawMigration)
 	var roomy, cramped []*player
 	var playing sync.WaitGroup
@@ -38,7 +37,7 @@ func TestMigrations(t *testing.T) {
 			switch d := diverge(got, want); {
 			case got == want && known[name] != "":
 				t.Errorf("seed %s no longer differs: take it out of %s", name, knownMigrations)
-			case got == want, strings.Join(d.lines, " ") == known[name]:
+			case got == want, d.pin() == known[name]:
 			case s.seed > pinnedSeeds && isRefusedOnSnapshot(d):
 				refused++
 			case known[name] != "" || got != onPostgres(t, s): // on a busy machine a check for deadlocks may come late
@@ -51,21 +50,6 @@ func TestMigrations(t *testing.T) {
 	if len(schedules) >= 10 && failed > statements/4 {
 		t.Error("too many statements fail")
 	}
-}
-
-// readKnownMigrations returns the differences by seed and memory.
-func readKnownMigrations(t *testing.T) map[string]string {
-	text, err := os.ReadFile(knownMigrations)
-	if err != nil {
-		t.Fatal(err)
-	}
-	known := map[string]string{}
-	for line := range strings.Lines(string(text)) {
-		if name, difference, ok := strings.Cut(strings.TrimSpace(line), ": "); ok && line[0] != '#' {
-			known[name] = difference
-		}
-	}
-	return known
 }
 
 // isRefusedOnSnapshot tells whether the migrator has got 40001 at REPEATABLE READ, which PostgreSQL has not given. docs/transactions.md

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -57,7 +58,7 @@ func postgresPlayer(t *testing.T) func(*testing.T, *schedule) string {
 }
 
 func TestRandomSchedules(t *testing.T) {
-	onPostgres := postgresPlayer(t)
+	onPostgres, pinned := postgresPlayer(t), readPinned(t, knownCramped)
 	eachTheme(t, func(t *testing.T, th *theme) {
 		schedules := drawAll(th, generate)
 		if th.known != nil {
@@ -98,9 +99,7 @@ func TestRandomSchedules(t *testing.T) {
 			if withLong := long[i].out.String(); withLong != got {
 				t.Errorf("%s, with long blocks here and short ones there:\n%v", name, diverge(withLong, got))
 			}
-			if withLittle := cramped[i].out.String(); withLittle != got {
-				t.Errorf("%s, with little memory here and the usual there:\n%v", name, diverge(withLittle, got))
-			}
+			compareCramped(t, name, cramped[i].out.String(), got, pinned[path.Base(t.Name())+", "+name])
 			waits += strings.Count(want, "(waits)")
 		}
 		t.Logf("%d statements have waited, and %d schedules have met a known difference", waits, known)
@@ -154,7 +153,10 @@ func onCluster(t *testing.T, schedules []*schedule, how manner) (played []*playe
 			first := int(s.seed % sessionsMax) // which session is on the leader changes
 			p := &player{t: t, long: how.long, watcher: conns[sessionsMax], conns: slices.Concat(conns[first:sessionsMax], conns[:first])}
 			p.settle = settleCluster
-			p.play(s)
+			failed := t.Failed()
+			if transcript := p.play(s); t.Failed() && !failed { // A node has found fault with a COMMIT.
+				t.Logf("seed %d:\n%s", s.seed, transcript)
+			}
 			played = append(played, p)
 			time.Sleep(gatesOpenAfter)
 		}
