@@ -149,8 +149,10 @@ func (s *Seen) Compare(store *sqlfsm.Store, others Others) error {
 		uncertain := func(r row) bool {
 			return r.version != s.version && (unlisted || others.rows[sqlfsm.RowID{Relation: t.OID, Row: r.id}])
 		}
-		seen := slices.DeleteFunc(slices.Clone(t.rows), uncertain)
-		if lost, added := differ(seen, slices.DeleteFunc(rows, uncertain)); lost != "" || added != "" {
+		// In a table without versions, a new row of the transaction is uncertain on one side if others have taken its rowid.
+		lost, _ := differ(slices.DeleteFunc(slices.Clone(t.rows), uncertain), rows)
+		_, added := differ(t.rows, slices.DeleteFunc(rows, uncertain))
+		if lost != "" || added != "" {
 			return fmt.Errorf("table %s is not stored as the session saw it\nonly seen: %s\nonly stored: %s", t.Name, cmp.Or(lost, "none"), cmp.Or(added, "none"))
 		}
 		if err := indexes.check(t.Relation); err != nil {
