@@ -67,8 +67,8 @@ func (l *Names) inBody(class uint32, schema, name string) (string, string) {
 	if f == nil {
 		return schema, name
 	}
-	for _, oid := range l.boundTo(class, schema, name) {
-		home, now := placeOf(l.Catalog, class, oid)
+	if oids := l.boundTo(class, schema, name); len(oids) > 0 {
+		home, now := placeOf(l.Catalog, class, oids[0])
 		if home == 0 {
 			l.failGone(name)
 		}
