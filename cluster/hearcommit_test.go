@@ -13,6 +13,9 @@ func TestRepliesBringTheCommitIndex(t *testing.T) {
 		c := newLeaseTrial(t)
 		leader, follower := c.nodes[0], c.nodes[1]
 		leader.Handle(MethodUserMin, func(context.Context, []byte) ([]byte, error) { return nil, nil })
+		// A node's first write is two entries, and the follower might still be storing the first when the second is committed.
+		c.write(0, "first")
+		time.Sleep(time.Second)
 		c.write(0, "x")
 		index := leader.machine.AppliedIndex()
 		if follower.KnowsCommitted(index) {
