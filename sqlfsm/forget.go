@@ -1,6 +1,11 @@
 package sqlfsm
 
-import "polyreme/raftlog"
+import (
+	"slices"
+
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
+)
 
 // A forgetful state machine (Config.Forgetful) applies each group of entries with a new applier, which knows only
 // what the file has, as after a restart. It reads ledger, sequences, prepared transactions and catalog anew. It has no
@@ -13,6 +18,15 @@ import "polyreme/raftlog"
 type kept struct {
 	schema raftlog.SchemaVersion // at which it was opened
 	loads  []string              // the statements with which an applier reads its state
+}
+
+// readsState tells whether a statement is one of the loads, or only reads tables of the system, as those do that read the catalog later.
+func (k kept) readsState(s *sqlite.Stmt) bool {
+	doesMore := func(a sqlite.Access) bool {
+		_, ofUser := userTable(a.Table)
+		return ofUser || a.Write || a.Function != ""
+	}
+	return slices.Contains(k.loads, s.SQL()) || len(s.Accesses()) > 0 && !slices.ContainsFunc(s.Accesses(), doesMore)
 }
 
 // forget makes the state machine drop all that it has in memory.
@@ -35,7 +49,7 @@ func (f *FSM) renew() error {
 		f.applier, f.kept = fresh, kept{schema, fresh.writer.conn.IdleStatements()}
 		return writer.conn.Close()
 	}
-	writer.conn.DropStatementsExcept(f.kept.loads)
+	writer.conn.DropStatementsExcept(f.kept.readsState)
 	writer.conn.ReleaseMemory()
 	writer.env.Reset()
 	f.applier = newApplier(f.store, writer)

@@ -1,7 +1,5 @@
 package sqlite
 
-import "slices"
-
 // statementCache keeps the idle prepared statements of a connection, by their
 // SQL text, and drops the least recently used beyond its limit. A statement in
 // use is not in it, so a second Prepare of the same text makes a second one.
@@ -69,10 +67,10 @@ func (c *Conn) IdleStatements() (texts []string) {
 	return texts
 }
 
-// DropStatementsExcept drops all statements from the cache that do not have one of the texts.
-func (c *Conn) DropStatementsExcept(texts []string) {
+// DropStatementsExcept drops all statements from the cache but those that are to be kept.
+func (c *Conn) DropStatementsExcept(keep func(*Stmt) bool) {
 	for _, sql := range c.IdleStatements() {
-		if !slices.Contains(texts, sql) {
+		if !keep(c.cache.idle[sql]) {
 			c.cache.take(sql).finalize()
 		}
 	}

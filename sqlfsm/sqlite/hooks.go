@@ -52,9 +52,13 @@ type Authorizer func(action Action, arg1, arg2, database, inner string) bool
 // SetAuthorizer makes every later Prepare and Exec of the connection ask
 // allow; nil removes it. A refused statement fails with class Deterministic.
 // The statements of transaction control (Begin, Savepoint, Overlay …) do not
-// ask.
+// ask. Neither do those in the cache, if allow takes the place of another authorizer.
 func (c *Conn) SetAuthorizer(allow Authorizer) {
+	replaces := c.hooks.allow != nil
 	c.hooks.allow = allow
+	if replaces {
+		return
+	}
 	if c.hooks.authorize == nil {
 		c.hooks.authorize = c.authorize
 	}
