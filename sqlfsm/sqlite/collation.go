@@ -51,3 +51,15 @@ func (c *Conn) FindCollations(find func(name string) func(a, b []byte) int) erro
 	}
 	return nil
 }
+
+// spareLookaside keeps what SQLite allocates out of the connection's lookaside memory, until done is called. That is for the small
+// blocks of each row and each run of a statement, and definitions which stay would use it all up.
+func (c *Conn) spareLookaside() (done func()) {
+	l := &at[lib.Tsqlite3](c.db).Flookaside
+	l.FbDisable, l.Fsz = l.FbDisable+1, 0
+	return func() {
+		if l.FbDisable--; l.FbDisable == 0 {
+			l.Fsz = l.FszTrue
+		}
+	}
+}

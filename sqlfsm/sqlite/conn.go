@@ -62,6 +62,7 @@ type Conn struct {
 	fault     error // what a callback failed with, until fail attaches it
 	keep      []any // callbacks that SQLite holds pointers to
 	hooks     hooks
+	functions functionTable
 	blocks    []uintptr // C memory to free after the connection is closed
 	current   *Stmt     // the statement being stepped
 	touched   []Access  // what the statement being prepared uses
@@ -251,6 +252,7 @@ func (c *Conn) Close() error {
 		for p := lib.Xsqlite3_next_stmt(c.tls, db, 0); p != 0; p = lib.Xsqlite3_next_stmt(c.tls, db, 0) {
 			lib.Xsqlite3_finalize(c.tls, p)
 		}
+		c.functions.uninstall(db)
 		if rc := lib.Xsqlite3_close(c.tls, db); rc != lib.SQLITE_OK {
 			err = failCode(rc, "close")
 		}

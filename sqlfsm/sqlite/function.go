@@ -241,40 +241,6 @@ func (c *Conn) CreateFunctions(list []Declaration, build func(i int) Function) e
 	return nil
 }
 
-type functionPointers struct{ data, scalar, step, final, value, inverse uintptr }
-
-func (c *Conn) createFunction(name string, nArgs int, flags FunctionFlags, p functionPointers) error {
-	z, err := cString(name)
-	if err != nil {
-		return err
-	}
-	defer libc.Xfree(c.tls, z)
-	defer c.spareLookaside()()
-	enc := lib.SQLITE_UTF8 | int32(flags)
-	var rc int32
-	if p.value != 0 {
-		rc = lib.Xsqlite3_create_window_function(c.tls, c.db, z, int32(nArgs), enc, 0, p.step, p.final, p.value, p.inverse, 0)
-	} else {
-		rc = lib.Xsqlite3_create_function_v2(c.tls, c.db, z, int32(nArgs), enc, p.data, p.scalar, p.step, p.final, 0)
-	}
-	if rc != lib.SQLITE_OK {
-		return fmt.Errorf("create function %s: %w", name, c.fail(rc))
-	}
-	return nil
-}
-
-// spareLookaside keeps what SQLite allocates out of the connection's lookaside memory, until done is called. That is for the small
-// blocks of each row and each run of a statement, and definitions which stay would use it all up.
-func (c *Conn) spareLookaside() (done func()) {
-	l := &at[lib.Tsqlite3](c.db).Flookaside
-	l.FbDisable, l.Fsz = l.FbDisable+1, 0
-	return func() {
-		if l.FbDisable--; l.FbDisable == 0 {
-			l.Fsz = l.FszTrue
-		}
-	}
-}
-
 // scalar is a registered function with the Context and Args that its calls
 // share, so that a call allocates nothing. A call within a call (a function
 // that runs SQL which calls it) saves and restores them.

@@ -218,6 +218,19 @@ func cacheDrop(tls *libc.TLS, page uintptr)
 //go:linkname makeClean modernc.org/sqlite/lib._sqlite3PcacheMakeClean
 func makeClean(tls *libc.TLS, page uintptr)
 
+// The hash table of functions
+
+// findElement returns the element with a key, or one without data. It stores the hash of the key at an address.
+//
+//go:linkname findElement modernc.org/sqlite/lib._findElementWithHash
+func findElement(tls *libc.TLS, table, key, hash uintptr) uintptr
+
+//go:linkname insertElement modernc.org/sqlite/lib._insertElement
+func insertElement(tls *libc.TLS, table, bucket, element uintptr)
+
+//go:linkname expireStatements modernc.org/sqlite/lib._sqlite3ExpirePreparedStatements
+func expireStatements(tls *libc.TLS, db uintptr, mayFinish int32)
+
 // Journals in memory
 
 //go:linkname journalInMemory modernc.org/sqlite/lib._sqlite3JournalIsInMemory

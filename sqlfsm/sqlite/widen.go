@@ -22,12 +22,6 @@ func (c *schema) widen() {
 	}
 }
 
-// ExpectFunctions makes room for so many functions, before they are created. SQLite would look
-// for each new one, and later for each that a statement calls, among dozens.
-func (c *Conn) ExpectFunctions(n int) {
-	c.rehash(&at[lib.Tsqlite3](c.db).FaFunc, 1<<bits.Len(uint(n)))
-}
-
 // rehash gives h so many places. Its elements are one list, in which those of a place
 // follow each other.
 func (c *Conn) rehash(h *lib.THash, size uint32) {
