@@ -16,6 +16,7 @@ func TestTranscripts(t *testing.T) {
 	if golden.Oracle() != "" {
 		t.Fatal("integration/transcript asks PostgreSQL")
 	}
+	owned := sqltest.Prepare(t, sqltest.CreateOwner...)
 	golden.Files(t, "../integration/transcript/testdata/*.sql", func(t *testing.T, name, script string) {
 		t.Parallel()
 		printed, err := os.ReadFile(name + ".out")
@@ -41,11 +42,7 @@ func TestTranscripts(t *testing.T) {
 		}
 		t.Run("owner", func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				n := sqltest.Start(t, 1).Nodes[0]
-				for _, sql := range sqltest.CreateOwner {
-					n.Query(sql)
-				}
-				config := n.Config()
+				config := sqltest.StartWith(t, 1, sqltest.Options{Data: owned}).Nodes[0].Config()
 				config.User, config.Database = sqltest.Owner, sqltest.Owner
 				golden.Compare(t, file+" as "+sqltest.Owner, want, sqltest.AsPostgres(sqltest.Transcript(t, config, file, script)))
 			})

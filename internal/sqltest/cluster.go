@@ -70,6 +70,8 @@ type Options struct {
 	Unchecked bool
 	// Clients is how many clients a node keeps connections to SQLite for. 0 is the default.
 	Clients int
+	// Data is a directory from Prepare, with which each node begins. With "" the databases are empty.
+	Data string
 }
 
 // Start starts n nodes with empty databases, which end with the test. The first leads.
@@ -87,10 +89,20 @@ func StartAt(t testing.TB, n int, version raftlog.Version) *Cluster {
 // StartWith is Start with options.
 func StartWith(t testing.TB, n int, options Options) *Cluster {
 	t.Helper()
+	dirs := make([]string, n)
+	for i := range dirs {
+		dirs[i] = newDir(t)
+	}
+	return startIn(t, dirs, options)
+}
+
+// startIn starts a node in each of some empty directories.
+func startIn(t testing.TB, dirs []string, options Options) *Cluster {
+	t.Helper()
 	c := &Cluster{t: t, options: options, net: memnet.New(), log: newLog()}
-	for i := range n {
+	for i, dir := range dirs {
 		node := &Node{cluster: c, Name: fmt.Sprintf("n%d", i+1), entries: make(chan logged, behindMax), proposer: proposer{sessions: map[uint32]uint64{}}}
-		if err := node.openStore(newDir(t)); err != nil {
+		if err := node.openStore(dir); err != nil {
 			t.Fatal(err)
 		}
 		c.Nodes = append(c.Nodes, node)
@@ -107,7 +119,7 @@ func StartWith(t testing.TB, n int, options Options) *Cluster {
 }
 
 func (n *Node) openStore(dir string) error {
-	if err := writeGenesis(dir); err != nil {
+	if err := writeData(dir, n.cluster.options.Data); err != nil {
 		return err
 	}
 	var err error

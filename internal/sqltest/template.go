@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -70,8 +71,24 @@ var genesis = sync.OnceValues(func() (files map[string][]byte, err error) {
 	return files, nil
 })
 
-// writeGenesis puts the first database into a directory.
-func writeGenesis(dir string) error {
+// Prepare returns the data of a node that has run some statements, for Options.Data. It must not be called in a synctest bubble.
+func Prepare(t *testing.T, statements ...string) string {
+	t.Helper()
+	dir := newDir(t)
+	synctest.Test(t, func(t *testing.T) {
+		n := startIn(t, []string{dir}, Options{}).Nodes[0]
+		for _, sql := range statements {
+			n.Query(sql)
+		}
+	})
+	return dir
+}
+
+// writeData puts a copy of prepared data into a directory, or for "" the first database.
+func writeData(dir, prepared string) error {
+	if prepared != "" {
+		return os.CopyFS(dir, os.DirFS(prepared))
+	}
 	files, err := genesis()
 	for name, data := range files {
 		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), data, 0o600))
