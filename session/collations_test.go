@@ -22,6 +22,7 @@ func TestLocaleOfADatabase(t *testing.T) {
 	a := c.Nodes[0].Connect()
 	sqltest.Expect(t, a, "CREATE DATABASE d LOCALE 'sv_SE.UTF-8'", "ERROR 22023")
 	sqltest.Expect(t, a, "CREATE DATABASE d LOCALE 'sv_SE.UTF-8' TEMPLATE template0", "")
+	c.Nodes[1].Query("SELECT") // A query waits until the node has the new database, and a login only for a second.
 	config := c.Nodes[1].Config()
 	config.Database = "d"
 	d, err := pgconn.ConnectConfig(t.Context(), config)

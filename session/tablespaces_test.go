@@ -16,6 +16,7 @@ func TestTablespacesAreShared(t *testing.T) {
 	a := c.Nodes[0].Connect()
 	sqltest.Expect(t, a, "CREATE DATABASE d", "")
 	sqltest.Expect(t, a, "CREATE TABLESPACE s LOCATION '"+location+"'", "")
+	c.Nodes[1].Query("SELECT") // A query waits until the node has the new database, and a login only for a second.
 	config := c.Nodes[1].Config()
 	config.Database = "d"
 	d, err := pgconn.ConnectConfig(t.Context(), config)
