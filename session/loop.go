@@ -161,7 +161,8 @@ func (s *Session) settle(ctx context.Context) error {
 }
 
 // A query that has effects cannot compute them ahead unnoticed. So before a write to one of its tables the transaction leaves its
-// workspace to the query, and makes its changes again in another. Once for each of many inner loops, that would take quadratic time.
+// workspace to the query. It goes on in a fork, and where it cannot fork, it makes its changes again in another workspace. Once for each of
+// many inner loops, that would take quadratic time.
 // So after replayedMax rows such loops compute the rest of their rows instead, and so do cursors that lock none.
 const replayedMax = 10_000
 
