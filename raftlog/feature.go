@@ -75,6 +75,7 @@ const (
 	TypedRowChanges       // the log has a RowChange in the place of the statement that changes rows
 	IndexRecords          // the keys of an index build travel as records, as the content of a table does
 	PatchRanges           // an entry may run ranges of a patch's records between its other operations
+	BoundBodies           // the leader binds the names in the function bodies that earlier releases have stored
 
 	featureCount
 )
@@ -136,6 +137,7 @@ var formats = [featureCount]Version{
 	TypedRowChanges:       Version7,
 	IndexRecords:          Version7,
 	PatchRanges:           Version7,
+	BoundBodies:           Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

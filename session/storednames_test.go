@@ -2,6 +2,8 @@ package session_test
 
 import (
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
@@ -39,6 +41,10 @@ const unboundBodies = `SELECT oid::regprocedure FROM pg_proc WHERE oid >= 16384 
 
 func TestBodiesOfEarlierReleases(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testBodiesOfEarlierReleases)
+}
+
+func testBodiesOfEarlierReleases(t *testing.T) {
 	n := sqltest.Start(t, 2).Nodes[0]
 	c := n.Connect()
 	sqltest.Expect(t, c, createEve+`; CREATE ROLE ann; CREATE ROLE bob;
@@ -98,20 +104,35 @@ func TestBodiesOfEarlierReleases(t *testing.T) {
 		CREATE TABLE secrets (twin int);
 		CREATE TEMPORARY TABLE secrets (twin int)`, "")
 	sqltest.Expect(t, c, "SELECT lower('B')", "ERROR P0001")
-	for _, b := range bodies {
-		sqltest.Expect(t, c, "SELECT own."+b.name+"('B')", b.want)
+	callAll := func() {
+		t.Helper()
+		for _, role := range []string{"eve", "ann"} { // The owner's own statements take the bodies in.
+			sqltest.Expect(t, c, "SET search_path = twins, pg_catalog; SET ROLE "+role, "")
+			for _, b := range bodies {
+				sqltest.Expect(t, c, "SELECT own."+b.name+"('B')", b.want)
+			}
+		}
+		sqltest.Expect(t, c, "SET search_path = own, bobs", "")
 	}
-	sqltest.Expect(t, c, "SET ROLE ann", "") // The owner's own statements take the bodies in.
-	for _, b := range bodies {
-		sqltest.Expect(t, c, "SELECT own."+b.name+"('B')", b.want)
-	}
-
-	sqltest.Expect(t, c, "SET search_path = own, bobs; ALTER FUNCTION builtin COST 5", "")
+	const printed = "RETURN concat(((k)::ext.citext OPERATOR(ext.=) 'b'::ext.citext), " +
+		"(1 OPERATOR(tools.===) 1), (5 OPERATOR(ext.<=>) 3), third((1)::numeric), ('glad'::mood)::text)"
+	callAll()
+	sqltest.Expect(t, c, "ALTER FUNCTION builtin COST 5", "")
 	sqltest.Expect(t, c, unboundBodies, "builtin(text) constants(text) declared(text) first_release(text) untrusted(text) writes(text)")
-	sqltest.Expect(t, c, "SELECT pg_get_function_sqlbody('declared'::regproc)", "RETURN concat(((k)::ext.citext OPERATOR(ext.=) 'b'::ext.citext), "+
-		"(1 OPERATOR(tools.===) 1), (5 OPERATOR(ext.<=>) 3), third((1)::numeric), ('glad'::mood)::text)")
+	sqltest.Expect(t, c, "SELECT pg_get_function_sqlbody('declared'::regproc)", printed)
+
+	// The leader binds the bodies. Then they keep their objects, and not even a twin that their owner makes has a say.
+	time.Sleep(3 * time.Second)
+	sqltest.Expect(t, c, unboundBodies, "untrusted(text)")
+	sqltest.Expect(t, c, "SELECT pg_get_function_sqlbody('declared'::regproc)", printed)
+	sqltest.Expect(t, c, "DROP OPERATOR tools.=== (int, int)", "ERROR 2BP01")
+	sqltest.Expect(t, c, "DROP COLLATION tools.plain", "ERROR 2BP01")
+	sqltest.Expect(t, c, `CREATE FUNCTION own.format(text, text) RETURNS text RETURN 'twin';
+		ALTER SEQUENCE tools.counter RENAME TO renamed; ALTER TABLE own.secrets RENAME TO kept; ALTER TYPE mood RENAME TO temper`, "")
+	callAll()
+
 	sqltest.Expect(t, c, "CREATE OR REPLACE FUNCTION untrusted(k text) RETURNS text RETURN (5 ### 3)::text; SELECT untrusted('')", "2")
-	sqltest.Expect(t, c, unboundBodies, "builtin(text) constants(text) declared(text) first_release(text) writes(text)")
+	sqltest.Expect(t, c, unboundBodies, "")
 }
 
 // Release 0.3.0 reads a body as plain SQL under the caller's path, and tells RETURN from BEGIN ATOMIC by its first word and its last character.

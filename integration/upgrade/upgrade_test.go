@@ -39,6 +39,8 @@ func TestUpgrade(t *testing.T) {
 			return c.Nodes[0].MustQuery("SELECT pg_try_advisory_lock(7), count(*) FROM pg_class WHERE relname = 'scratch'") == "t|0"
 		})
 
+		waitBound(t, c.Nodes[0])
+
 		has := r.surface(t, current(t), c)
 		for _, item := range had {
 			if name, is := strings.CutPrefix(item, "setting "); is { // pg_settings leaves some out, as PostgreSQL's does
@@ -154,6 +156,15 @@ func waitUpgraded(t *testing.T, nodes ...*harness.Node) {
 	})
 	for _, n := range nodes {
 		n.WaitReady()
+	}
+}
+
+// waitBound waits until the query of docs/security.md finds no function whose body is not bound, in any database.
+func waitBound(t *testing.T, n *harness.Node) {
+	t.Helper()
+	const unbound = `SELECT proname FROM pg_proc WHERE oid >= 16384 AND prosqlbody::text !~ '^((SELECT )?/\*bound|$)'`
+	for database := range strings.FieldsSeq(n.MustQuery("SELECT datname FROM pg_database WHERE datallowconn")) {
+		eventually(t, "the bodies in "+database+" are bound", func() bool { return run(t, "psql", "-XAt", "-d", dsn(n, database), "-c", unbound) == "" })
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 )
 
 // bindBody gives a function the body that a statement has written with RETURN or BEGIN ATOMIC, and the bindings of its names. cat has the
@@ -45,18 +46,48 @@ func (a planner) bindBody(s *ast.CreateFunctionStmt, f *catalog.Function, cat *c
 	b.fail(err)
 	binder, f.Bound, err = b.bind(body, text, opt)
 	b.fail(err)
-	f.Body = text
-	for _, binding := range binder.Bindings() {
-		if object, ok := binding.Needs(); ok && !slices.Contains(f.Names, object) {
-			f.Names = append(f.Names, object)
-		}
+	bindings := binder.Bindings()
+	f.Body, f.Names = text, neededBy(bindings)
+	if f.Bound {
+		f.Bindings = bindings
+	}
+	for _, binding := range bindings {
 		if binding.Class == catalog.PgTypeOID {
 			a.names.UseType(types.OID(binding.OID))
 		}
-		if f.Bound {
-			f.Bindings = append(f.Bindings, binding)
+	}
+}
+
+// BindStoredBody gives bindings to a body that an earlier release has stored without any. They record what a call would take its names to
+// mean now, so no result changes, and the text stays as it is. After an error the edit is unchanged.
+func BindStoredBody(edit *catalog.Edit, f *catalog.Function, format raftlog.Version) error {
+	body, err := parse.Parse(f.Body)
+	if err != nil {
+		return err
+	}
+	b := bodyCheck{f: f, catalog: edit.Base()}
+	binder, whole, err := b.bind(body, f.Body, lookup.Options{
+		Catalog: b.catalog, SearchPath: lookup.CatalogPath, ParamTypes: f.Args, Defines: true, Format: format, Body: f,
+	})
+	if err != nil {
+		return err
+	} else if !whole {
+		return pgerr.Unsupported("only a call can tell what the names in this body mean")
+	}
+	bound := edit.Function(uint32(f.OID))
+	bound.Bound, bound.Bindings = true, binder.Bindings()
+	bound.Names = neededBy(bound.Bindings)
+	return nil
+}
+
+// neededBy returns the objects that cannot be dropped while a body has some bindings.
+func neededBy(bindings []catalog.Binding) (objects []catalog.Named) {
+	for _, binding := range bindings {
+		if object, ok := binding.Needs(); ok && !slices.Contains(objects, object) {
+			objects = append(objects, object)
 		}
 	}
+	return objects
 }
 
 // bind plans the statements of a body with a binder. whole is false if some could not be planned, so that the binder may have missed names.

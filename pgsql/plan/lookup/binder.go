@@ -119,7 +119,7 @@ func (l *Names) bindOperator(name ast.Operator, op *builtin.Operator, pos int) {
 	}
 	l.bind(catalog.PgOperatorOID, lastOf(name.Schema), name.Name, pos, uint32(op.OID), home)
 	for _, added := range builtin.AddedOperators(name.Name) {
-		if x := l.Catalog.Extension(added.Extension); x != nil && l.sees(x, "") {
+		if x := l.Catalog.Extension(added.Extension); x != nil && l.seesOperator(added, x, "") {
 			l.bindUnnamed(catalog.Binding{Class: catalog.PgExtensionOID, OID: x.OID})
 		}
 	}

@@ -17,7 +17,7 @@ import (
 //
 // Release 0.3.0 and those before it stored no bindings. They wrote the schema before most names of relations, types and functions, but not
 // before those of operators and collations, nor within constants. Such a name is looked up in all schemas that the owner may use, and means
-// only an object that the owner has to trust anyway (trusts).
+// only an object that the owner has to trust anyway (trusts). The leader soon stores what it finds in this way as bindings (plan.BindStoredBody).
 
 // CatalogPath is the search path of stored text: other names are qualified, marked or bound.
 var CatalogPath = []string{"pg_catalog"}

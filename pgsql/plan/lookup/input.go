@@ -55,12 +55,12 @@ func (l *Names) catalogEnv() *types.Env {
 
 // regIn resolves the text of a regclass, regtype and the like against the
 // catalog of the plan: such constants are folded, as PostgreSQL folds them.
-func (l *Names) regIn(oid types.OID, name string) (int64, error) {
-	if found := l.constantInBody(oid, name); found != 0 {
+func (l *Names) regIn(oid types.OID, name string) (found int64, err error) {
+	if found = int64(l.constantInBody(oid, name)); found != 0 {
 		l.Found.WholeSchema = true
-		return int64(found), nil
+	} else {
+		found, err = l.regInPath(oid, name)
 	}
-	found, err := l.regInPath(oid, name)
 	if err == nil && catalog.ClassNamedBy(oid) != 0 {
 		l.bind(uint32(oid), "", name, -1, uint32(found), 0)
 	}
