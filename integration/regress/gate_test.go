@@ -41,7 +41,7 @@ func checkPins(t *testing.T, s *suite, r report) {
 			continue
 		}
 		if now.script != was.script {
-			t.Logf("%s is not the file that %s was written for, so only its counts are compared", name, path)
+			t.Logf("%s is not the file that %s was written for, so its new statements are only counted", name, path)
 		}
 		for _, change := range r[name].changes(was, now) {
 			t.Errorf("%s: %s", name, change)
@@ -52,7 +52,7 @@ func checkPins(t *testing.T, s *suite, r report) {
 // pins returns what a file has reached. A statement that was pinned before keeps its text, so that PostgreSQL's OIDs and times
 // in it make no noise in a diff.
 func (t *tally) pins(script string, was *pinFile) *pinFile {
-	f, old := &pinFile{script: script, equal: t.equal, different: t.count[different]}, was.byKey()
+	f, old := &pinFile{script: script, equal: t.equal, different: t.count[different], shapes: t.keys.marks()}, was.byKey()
 	for _, o := range t.outcomes {
 		if o.class == otherPlan || o.class >= foreign {
 			continue
@@ -72,17 +72,20 @@ func (t *tally) changes(was, now *pinFile) (list []string) {
 		list = append(list, fmt.Sprintf("%d answers are PostgreSQL's and %d are different, but it was %d and %d", now.equal, now.different, was.equal, was.different))
 	}
 	old, differs := was.byKey(), now.byKey()
-	if now.script != was.script && list == nil {
-		return nil
-	}
+	// Another minor version may have added statements, of which nothing is pinned. They are named only if the counts are worse.
+	all := now.script == was.script || list != nil
+	held := func(key string) bool { return all || slices.Contains(was.shapes, t.keys.mark(key)) }
 	for _, o := range t.outcomes {
 		_, isPinned := old[o.key]
-		if p, is := differs[o.key]; is && !isPinned {
+		if p, is := differs[o.key]; is && !isPinned && held(o.key) {
 			list = append(list, fmt.Sprintf("the answer is no longer PostgreSQL's: %s\n%s: %s\n%s\n%s", p.sql, p.class, o.cause, o.detail, p.answer))
 		}
 	}
 	// A pin is compared with our answer alone. It holds also when PostgreSQL happens to agree.
 	for _, p := range was.pins {
+		if !held(p.key) {
+			continue
+		}
 		answer, ran := t.answers[p.key]
 		if !ran {
 			list = append(list, "a pinned statement was not run: "+p.sql)

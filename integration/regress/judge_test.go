@@ -94,11 +94,14 @@ func TestGate(t *testing.T) {
 		return Answer{Results: []Result{r}}
 	}
 	const right, reasoned, plan, counter = "SELECT 1", "SELECT pg_relation_size('t')", "EXPLAIN TABLE t", "SELECT wal_bytes FROM pg_stat_wal"
-	ours := map[string]Answer{right: rows("1"), reasoned: rows("4096"), plan: rows("Index Scan"), counter: rows("7")}
-	play := func(changed string, answer Answer) *tally {
+	const newRight, newRefused = "VALUES (1)", "LOAD 'new'" // of a later minor version
+	ours := map[string]Answer{
+		right: rows("1"), reasoned: rows("4096"), plan: rows("Index Scan"), counter: rows("7"), newRight: rows("1"), newRefused: {Code: "0A000"},
+	}
+	play := func(changed string, answer Answer, added ...string) *tally {
 		r := (&replayed{rules: all, spoiled: map[string]bool{}}).goOnWith("stats")
 		r.tally, r.player.numbers = newTally(), newTranslation("")
-		for _, sql := range []string{right, reasoned, plan, counter} {
+		for _, sql := range append(added, right, reasoned, plan, counter) {
 			got := ours[sql]
 			if sql == changed {
 				got = answer
@@ -118,6 +121,7 @@ func TestGate(t *testing.T) {
 	}{
 		{"nothing changes", right, rows("1"), false},
 		{"a right answer turns wrong", right, rows("2"), true},
+		{"a right answer turns into a refusal", right, Answer{Code: "0A000"}, true},
 		{"an accepted answer changes", reasoned, rows("0"), true},
 		{"an accepted answer turns right", reasoned, rows("1"), true},
 		{"a plan changes", plan, rows("Sort", "Seq Scan"), false},
@@ -125,10 +129,12 @@ func TestGate(t *testing.T) {
 		{"a counter changes", counter, rows("8"), false},
 		{"a counter has no row", counter, rows(), true},
 	} {
-		now := play(c.sql, c.answer)
-		changes := strings.Join(now.changes(was, now.pins("script", was)), "\n")
-		if c.fails && !strings.Contains(changes, c.sql) || !c.fails && changes != "" {
-			t.Errorf("%s: the gate says %q", c.name, changes)
+		for script, added := range map[string][]string{"script": nil, "later script": {newRight, newRefused}} {
+			now := play(c.sql, c.answer, added...)
+			changes := strings.Join(now.changes(was, now.pins(script, was)), "\n")
+			if c.fails && !strings.Contains(changes, c.sql) || !c.fails && changes != "" {
+				t.Errorf("%s in the %s: the gate says %q", c.name, script, changes)
+			}
 		}
 	}
 }

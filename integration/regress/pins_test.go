@@ -2,6 +2,7 @@ package regress
 
 import (
 	"crypto/sha256"
+	"encoding/base64"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -26,14 +27,20 @@ type pinFile struct {
 	script string
 	// equal counts the answers that are PostgreSQL's, and different those that are wrong without a reason. Neither counts plans.
 	equal, different int
-	pins             []pin
+	// shapes has a mark for each group of statements that differ only in their constants (keys.mark), in order.
+	shapes []string
+	pins   []pin
 }
 
-const pinHeader = "script %s, %d equal, %d different\n"
+const (
+	pinHeader   = "script %s, %d equal, %d different\n"
+	shapesLabel = "shapes:"
+)
 
 func (f *pinFile) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, pinHeader, f.script, f.equal, f.different)
+	b.WriteString(shapesLabel + strings.Join(f.shapes, " ") + "\n")
 	for _, p := range f.pins {
 		fmt.Fprintf(&b, "\n%s %s: %s\n%s", p.key, p.class, p.sql, p.answer)
 	}
@@ -46,6 +53,8 @@ func parsePins(text string) (*pinFile, error) {
 	if _, err := fmt.Sscanf(strings.Replace(paragraphs[0], ",", " ,", 1), "script %s , %d equal, %d different", &f.script, &f.equal, &f.different); err != nil {
 		return nil, fmt.Errorf("first line: %w", err)
 	}
+	_, shapes, _ := strings.Cut(paragraphs[0], shapesLabel)
+	f.shapes = strings.Fields(shapes)
 	for _, paragraph := range paragraphs[1:] {
 		var p pin
 		var head string
@@ -92,6 +101,22 @@ func (k keys) next(sql string) string {
 	shape := digest(constants.ReplaceAllString(sql, "?"))
 	k[shape]++
 	return fmt.Sprintf("%s.%d", shape, k[shape])
+}
+
+// mark stands for the shape in a key, and for how many statements of the file have that shape. Where two versions of a file have the same
+// mark, the keys of that shape name the same statements in both.
+func (k keys) mark(key string) string {
+	shape, _, _ := strings.Cut(key, ".")
+	sum := sha256.Sum256(fmt.Append(nil, shape, " ", k[shape]))
+	return base64.RawURLEncoding.EncodeToString(sum[:3])
+}
+
+func (k keys) marks() (list []string) {
+	for shape := range k {
+		list = append(list, k.mark(shape))
+	}
+	slices.Sort(list)
+	return list
 }
 
 // Bounds of what a pin shows. A digest stands for the rest.
