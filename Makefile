@@ -4,7 +4,9 @@ SHELL := bash
 export CGO_ENABLED := 0
 # The binary, the tests and the linters compile each package once, since all use the same flags.
 # make lint runs go vet on everything, so go test need not run it again, with other flags and another cache.
-export GOFLAGS := $(filter-out -trimpath -vet=off,$(shell go env GOFLAGS)) -trimpath -vet=off
+# The binary is stripped, so the compiler need not write what a debugger reads.
+OWN_GOFLAGS := -trimpath -vet=off -gcflags=all=-dwarf=false
+export GOFLAGS := $(filter-out $(OWN_GOFLAGS),$(shell go env GOFLAGS)) $(OWN_GOFLAGS)
 
 # A Go with other Unicode tables does not build Polyreme (docs/decisions/0095), so it fetches the one that go.mod names.
 GO_NAMED := go$(shell sed -n 's/^go //p' go.mod)
@@ -46,8 +48,13 @@ setup: ## what make check needs from the system
 setup-long: ## and what make check-long needs besides: languages of drivers, a browser, Prometheus, an emulator, an S3 server
 	scripts/setup.sh --long
 
+# The compiler, the linters and the tests save a fifth of their time with a larger heap. The nodes that tests start do not inherit this.
+check check-long: export GOGC := 400
+check check-long: export GOMEMLIMIT := 4GiB
+
+# Nothing in lint or sim depends on the clock, so they can make do with the time in which other tests wait.
 check: ## all that CI runs, with the seconds of each step
-	@MAKE=$(MAKE) scripts/steps.sh setup build test +lint sim regress regress-15-short integration
+	@MAKE=$(MAKE) scripts/steps.sh setup build +lint,sim test regress regress-15-short integration
 
 check-long: ## the other tests: a release has to pass both
 	@MAKE=$(MAKE) scripts/steps.sh setup-long build race processors regress-15 isolation isolation-15 integration-long pg-compare
@@ -61,10 +68,10 @@ lint:
 	go vet -C integration/drivers/testdata/orm ./...
 	$(TOOL) staticcheck -tags apps,deployments,postgres18 ./...
 	test -z "$$($(TOOL) gofumpt -l $$(git ls-files '*.go' | grep -v /testdata/))"
-	go test -count=1 -timeout 0 ./internal/tidy
 
 test:
-	go test -timeout 30m $$(go list ./... | grep -v -e /integration -e /simtest)
+	go test -count=1 ./internal/tidy ./session
+	go test $$(go list ./... | grep -v -e /integration -e /simtest -e '/tidy$$' -e '/session$$')
 
 # All timers of a synctest bubble share one state of the race detector, which ends with
 # SIGSEGV in StackDepot::Put when two processors run them at once (Go 1.26): -cpu 1. What
@@ -98,8 +105,8 @@ RESTORES      := ^Test(Directory|ArchivesOfReleases|ArchivesThroughUpgrades)$$
 integration: build ## real processes: clusters, upgrades, restores, security, schedules, hostile states
 	export PG_VERSION=$(SUITE); scripts/pg-regress-sources.sh; go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v $(patsubst %,-e '/%$$',$(LONG_PACKAGES) regress random generated states))
 	go test -count=1 ./integration/backup -run '$(RESTORES)'
-	$(MEMORY) scripts/with-postgres.sh go test -count=1 -timeout 30m ./integration/isolation/random
-	$(MEMORY) go test -count=1 -timeout 30m ./integration/generated ./integration/hostile/states
+	$(MEMORY) scripts/with-postgres.sh go test -count=1 ./integration/isolation/random
+	$(MEMORY) go test -count=1 ./integration/generated ./integration/hostile/states
 
 integration-long: build ## drivers, psql, workloads, dumps, S3, the console, monitoring, the manual, hostile statements and three real programs
 	$(MEMORY) scripts/with-postgres.sh go test -count=1 -timeout 30m ./integration/isolation/random -themes testdata/more

@@ -168,7 +168,9 @@ func (n *Node) Start() {
 			log.Close()
 		})
 	}
-	n.cmd.Stdout, n.cmd.Stderr, n.cmd.Env = n.log, n.log, append(append(os.Environ(), "POLYREME_PASSWORD="+Password), n.Env...)
+	// A node collects its garbage as it does for users, whatever the tests themselves run with.
+	env := append(os.Environ(), "POLYREME_PASSWORD="+Password, "GOGC=", "GOMEMLIMIT=")
+	n.cmd.Stdout, n.cmd.Stderr, n.cmd.Env = n.log, n.log, append(env, n.Env...)
 	n.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := n.cmd.Start(); err != nil {
 		n.t.Fatal(err)
