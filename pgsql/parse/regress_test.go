@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"sort"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -29,10 +28,7 @@ var (
 	oracleSeed      = flag.Uint64("oracle-seed", 1, "seed of the mutations")
 )
 
-const (
-	rejectedFile    = "testdata/regress_rejected.txt"
-	differencesFile = "testdata/regress_differences.txt"
-)
+const differencesFile = "testdata/regress_differences.txt"
 
 // verdict is what the server or we say of a statement: "" for accepted, else
 // SQLSTATE, position and message.
@@ -88,11 +84,7 @@ func fingerprint(sql string) string {
 // TestRegress compares our verdict on every statement of PostgreSQL 15's
 // regression files with the server's.
 func TestRegress(t *testing.T) {
-	corpus := regressCorpus(t)
-	if golden.Rewriting() {
-		askOracle(t, corpus)
-	}
-	server := readVerdicts(t)
+	corpus, ask := regressCorpus(t), oracleVerdicts(t)
 	names := make([]string, 0, len(corpus))
 	for name := range corpus {
 		names = append(names, name)
@@ -109,7 +101,7 @@ func TestRegress(t *testing.T) {
 					known = true
 				}
 			}
-			want, ours := server[fingerprint(s.text)], verdict{}
+			want, ours := ask(s.text), verdict{}
 			if err != nil {
 				e := pgerr.From(err)
 				ours = verdict{e.Code, e.Position, e.Message}
@@ -171,28 +163,6 @@ func checkGolden(t *testing.T, file, got string) {
 	if len(known) > 0 {
 		t.Logf("%d differences of %s are gone: rewrite it", len(known), file)
 	}
-}
-
-// readVerdicts reads the statements that the server rejects.
-func readVerdicts(t *testing.T) map[string]verdict {
-	text, err := os.ReadFile(rejectedFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	m := map[string]verdict{}
-	for line := range strings.Lines(string(text)) {
-		f := strings.SplitN(strings.TrimSpace(line), " ", 4)
-		if len(f) != 4 {
-			t.Fatalf("%s: bad line %q", rejectedFile, line)
-		}
-		message := strings.NewReplacer(`\n`, "\n", `\\`, `\`).Replace(f[3])
-		position, err := strconv.Atoi(f[2])
-		if err != nil {
-			t.Fatal(err)
-		}
-		m[f[0]] = verdict{f[1], position, message}
-	}
-	return m
 }
 
 // oracleVerdicts connects to the server and returns a function that asks it.
@@ -282,26 +252,4 @@ func splitTokens(sql string) []string {
 		list = append(list, sql[t.pos:t.end])
 	}
 	return list
-}
-
-// askOracle writes the server's verdicts.
-func askOracle(t *testing.T, corpus map[string][]psqlStatement) {
-	ask := oracleVerdicts(t)
-	rejected := map[string]verdict{}
-	for _, list := range corpus {
-		for _, s := range list {
-			if v := ask(s.text); v.code != "" {
-				rejected[fingerprint(s.text)] = v
-			}
-		}
-	}
-	lines := make([]string, 0, len(rejected))
-	for f, v := range rejected {
-		message := strings.NewReplacer("\n", `\n`, `\`, `\\`).Replace(v.message)
-		lines = append(lines, fmt.Sprintf("%s %s %d %s\n", f, v.code, v.position, message))
-	}
-	sort.Strings(lines)
-	if err := os.WriteFile(rejectedFile, []byte(strings.Join(lines, "")), 0o644); err != nil {
-		t.Fatal(err)
-	}
 }
