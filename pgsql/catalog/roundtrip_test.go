@@ -84,7 +84,8 @@ func flatten(c *Catalog) flat {
 }
 
 func diffCatalogs(a, b *Catalog) string {
-	return cmp.Diff(flatten(a), flatten(b), cmpopts.EquateEmpty(), cmp.AllowUnexported(comment{}, Extension{}, alteredFunction{}), cmpopts.IgnoreUnexported(builtin.Function{}))
+	shared := cmp.FilterValues(func(x, y *Relation) bool { return x == y }, cmp.Ignore()) // All catalogs share the system's many relations.
+	return cmp.Diff(flatten(a), flatten(b), shared, cmpopts.EquateEmpty(), cmp.AllowUnexported(comment{}, Extension{}, alteredFunction{}), cmpopts.IgnoreUnexported(builtin.Function{}))
 }
 
 // addTable creates a table the way CREATE TABLE does: two columns, a primary
