@@ -12,6 +12,7 @@ major=${PG_VERSION:-15}
 target=${POLYREME_PG_REGRESS_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/polyreme/pg-regress}
 [ "$major" = 15 ] || target=$target/$major
 [ ! -e "$target/parallel_schedule" ] || [ ! -e "$target/isolation" ] || exit 0
+minor=$("$("$(dirname "$0")/postgres-bin.sh" "$major")/postgres" --version | sed -E 's/^[^.]*\.([0-9]+).*/\1/')
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
@@ -29,8 +30,12 @@ fi
 options=(-o Dir::Etc::sourcelist=/dev/null -o "Dir::Etc::sourceparts=$work/parts"
 	-o "Dir::State::lists=$work/lists" -o APT::Sandbox::User=root)
 apt-get "${options[@]}" -qq update 2>update.log || true
-# A mirror may list a version that it does not hold (yet, or any more): any will do.
-for version in $(apt-cache "${options[@]}" showsrc "postgresql-$major" | sed -n 's/^Version: //p' | sort -uVr); do
+# A suite that is newer than the server tests for faults that the server still has, and some of these make it crash. So the server's
+# own minor version comes first, then the older ones, and last the newer ones. A mirror may list a version that it does not hold.
+by_fitness() {
+	awk -F '[.-]' -v minor="$minor" '{ print ($2 <= minor ? minor - $2 : $2), $0 }' | sort -sn | cut -d ' ' -f 2
+}
+for version in $(apt-cache "${options[@]}" showsrc "postgresql-$major" | sed -n 's/^Version: //p' | sort -uVr | by_fitness); do
 	apt-get "${options[@]}" -qq source --download-only "postgresql-$major=$version" 2>>update.log && break
 done
 if [ ! -e postgresql-"$major"_*.orig.tar.bz2 ]; then
@@ -45,4 +50,4 @@ suite=$(echo postgresql-"$major"*/src/test/regress)
 mkdir -p "$target"
 cp -r "$suite"/sql/*.sql "$suite/data" "$suite/../isolation" "$target/"
 cp "$suite/parallel_schedule" "$target/" # last: it says that all is there
-echo "PostgreSQL's regression suite is in $target"
+echo "The regression suite of PostgreSQL $version is in $target"
