@@ -20,6 +20,6 @@
 //
 // The test fails unless each answer is PostgreSQL's or the one that is pinned in testdata/pinned18
 // or pinned15. It names the statement. Nothing of a pinned answer is exempt but the rows of the
-// statements in testdata/plans.txt, and the values of those in testdata/undefined.txt. A file that
-// another minor version of PostgreSQL has changed is held only to its counts until it is pinned anew.
+// statements in testdata/plans.txt, and the values of those in testdata/undefined.txt. Another minor
+// version of PostgreSQL may bring new statements or answers, which are not compared until the file is pinned anew.
 package regress

@@ -14,9 +14,9 @@ import (
 )
 
 // checkPins fails for each statement whose answer is neither PostgreSQL's nor pinned. With -rewrite it writes the pins.
-func checkPins(t *testing.T, s *suite, r report) {
+func checkPins(t *testing.T, reference *oracle, r report) {
 	for _, name := range slices.Sorted(maps.Keys(r)) {
-		script, err := s.script(name)
+		script, err := reference.edition(name)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -28,12 +28,12 @@ func checkPins(t *testing.T, s *suite, r report) {
 		path := fmt.Sprintf("testdata/pinned%s/%s.txt", harness.SuiteVersion, name)
 		was, err := readPins(path)
 		if errors.Is(err, fs.ErrNotExist) { // Another minor version of the suite may have another file.
-			was, err = &pinFile{different: r[name].count[different]}, nil
+			was, err = &pinFile{}, nil
 		}
 		if err != nil {
 			t.Fatalf("%s: %v", path, err)
 		}
-		now := r[name].pins(digest(script), was)
+		now := r[name].pins(script, was)
 		if golden.Rewriting() {
 			if err := now.write(path); err != nil {
 				t.Fatal(err)
@@ -41,7 +41,7 @@ func checkPins(t *testing.T, s *suite, r report) {
 			continue
 		}
 		if now.script != was.script {
-			t.Logf("%s is not the file that %s was written for, so its new statements are only counted", name, path)
+			t.Logf("%s was written for another minor version of the suite or the server, so what is new in %s is not compared", path, name)
 		}
 		for _, change := range r[name].changes(was, now) {
 			t.Errorf("%s: %s", name, change)
@@ -52,7 +52,7 @@ func checkPins(t *testing.T, s *suite, r report) {
 // pins returns what a file has reached. A statement that was pinned before keeps its text, so that PostgreSQL's OIDs and times
 // in it make no noise in a diff.
 func (t *tally) pins(script string, was *pinFile) *pinFile {
-	f, old := &pinFile{script: script, equal: t.equal, different: t.count[different], shapes: t.keys.marks()}, was.byKey()
+	f, old := &pinFile{script: script, equal: t.equal, different: t.count[different]}, was.byKey()
 	for _, o := range t.outcomes {
 		if o.class == otherPlan || o.class >= foreign {
 			continue
@@ -63,27 +63,26 @@ func (t *tally) pins(script string, was *pinFile) *pinFile {
 		}
 		f.pins = append(f.pins, p)
 	}
+	f.known = t.knownMarks(f.pins)
 	return f
 }
 
 // changes describes how a file differs from what was pinned.
 func (t *tally) changes(was, now *pinFile) (list []string) {
-	if now.equal < was.equal || now.script != was.script && now.different > was.different {
+	all, held := now.script == was.script, t.heldKeys(was)
+	if all && now.equal < was.equal {
 		list = append(list, fmt.Sprintf("%d answers are PostgreSQL's and %d are different, but it was %d and %d", now.equal, now.different, was.equal, was.different))
 	}
 	old, differs := was.byKey(), now.byKey()
-	// Another minor version may have added statements, of which nothing is pinned. They are named only if the counts are worse.
-	all := now.script == was.script || list != nil
-	held := func(key string) bool { return all || slices.Contains(was.shapes, t.keys.mark(key)) }
 	for _, o := range t.outcomes {
 		_, isPinned := old[o.key]
-		if p, is := differs[o.key]; is && !isPinned && held(o.key) {
+		if p, is := differs[o.key]; is && !isPinned && (all || held[o.key]) {
 			list = append(list, fmt.Sprintf("the answer is no longer PostgreSQL's: %s\n%s: %s\n%s\n%s", p.sql, p.class, o.cause, o.detail, p.answer))
 		}
 	}
 	// A pin is compared with our answer alone. It holds also when PostgreSQL happens to agree.
 	for _, p := range was.pins {
-		if !held(p.key) {
+		if !all && !held[p.key] {
 			continue
 		}
 		answer, ran := t.answers[p.key]

@@ -94,9 +94,10 @@ func TestGate(t *testing.T) {
 		return Answer{Results: []Result{r}}
 	}
 	const right, reasoned, plan, counter = "SELECT 1", "SELECT pg_relation_size('t')", "EXPLAIN TABLE t", "SELECT wal_bytes FROM pg_stat_wal"
-	const newRight, newRefused = "VALUES (1)", "LOAD 'new'" // of a later minor version
+	const newRight, newWrong, newRefused = "VALUES (1)", "SELECT 2", "LOAD 'new'" // of a later minor version
 	ours := map[string]Answer{
-		right: rows("1"), reasoned: rows("4096"), plan: rows("Index Scan"), counter: rows("7"), newRight: rows("1"), newRefused: {Code: "0A000"},
+		right: rows("1"), reasoned: rows("4096"), plan: rows("Index Scan"), counter: rows("7"),
+		newRight: rows("1"), newWrong: rows("3"), newRefused: {Code: "0A000"},
 	}
 	play := func(changed string, answer Answer, added ...string) *tally {
 		r := (&replayed{rules: all, spoiled: map[string]bool{}}).goOnWith("stats")
@@ -129,13 +130,20 @@ func TestGate(t *testing.T) {
 		{"a counter changes", counter, rows("8"), false},
 		{"a counter has no row", counter, rows(), true},
 	} {
-		for script, added := range map[string][]string{"script": nil, "later script": {newRight, newRefused}} {
+		for script, added := range map[string][]string{"script": nil, "later script": {newRight, newWrong, newRefused}} {
 			now := play(c.sql, c.answer, added...)
 			changes := strings.Join(now.changes(was, now.pins(script, was)), "\n")
 			if c.fails && !strings.Contains(changes, c.sql) || !c.fails && changes != "" {
 				t.Errorf("%s in the %s: the gate says %q", c.name, script, changes)
 			}
 		}
+	}
+}
+
+// psql writes names into statements that have PostgreSQL's OIDs in them.
+func TestKeysIgnoreOIDs(t *testing.T) {
+	if a, b := (keys{}).next("TABLE pg_toast.pg_toast_56682"), (keys{}).next("TABLE pg_toast.pg_toast_77189"); a != b {
+		t.Errorf("one statement has the keys %s and %s", a, b)
 	}
 }
 

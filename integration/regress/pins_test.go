@@ -2,7 +2,6 @@ package regress
 
 import (
 	"crypto/sha256"
-	"encoding/base64"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -23,38 +22,36 @@ type pin struct {
 
 // A pinFile is what a file of the suite has reached.
 type pinFile struct {
-	// script is the digest of the file. Minor versions of PostgreSQL add statements to some files.
+	// script is the digest of the file, of those that run before it, and of the version of the server that has answered them.
 	script string
 	// equal counts the answers that are PostgreSQL's, and different those that are wrong without a reason. Neither counts plans.
 	equal, different int
-	// shapes has a mark for each group of statements that differ only in their constants (keys.mark), in order.
-	shapes []string
-	pins   []pin
+	// known has the marks of the statements, in order (known_test.go).
+	known []string
+	pins  []pin
 }
 
 const (
-	pinHeader   = "script %s, %d equal, %d different\n"
-	shapesLabel = "shapes:"
+	pinHeader  = "script %s, %d equal, %d different\n"
+	knownLabel = "\nknown: "
 )
 
 func (f *pinFile) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, pinHeader, f.script, f.equal, f.different)
-	b.WriteString(shapesLabel + strings.Join(f.shapes, " ") + "\n")
 	for _, p := range f.pins {
 		fmt.Fprintf(&b, "\n%s %s: %s\n%s", p.key, p.class, p.sql, p.answer)
 	}
-	return b.String()
+	return b.String() + knownLabel + strings.Join(f.known, " ") + "\n"
 }
 
 func parsePins(text string) (*pinFile, error) {
-	f := &pinFile{}
+	text, known, _ := strings.Cut(text, knownLabel)
+	f := &pinFile{known: strings.Fields(known)}
 	paragraphs := strings.Split(strings.TrimSuffix(text, "\n"), "\n\n")
 	if _, err := fmt.Sscanf(strings.Replace(paragraphs[0], ",", " ,", 1), "script %s , %d equal, %d different", &f.script, &f.equal, &f.different); err != nil {
 		return nil, fmt.Errorf("first line: %w", err)
 	}
-	_, shapes, _ := strings.Cut(paragraphs[0], shapesLabel)
-	f.shapes = strings.Fields(shapes)
 	for _, paragraph := range paragraphs[1:] {
 		var p pin
 		var head string
@@ -98,25 +95,9 @@ var constants = regexp.MustCompile(`'[^']*'|-?\b\d+(\.\d+)?\b`)
 type keys map[string]int
 
 func (k keys) next(sql string) string {
-	shape := digest(constants.ReplaceAllString(sql, "?"))
+	shape := digest(steady(constants.ReplaceAllString(sql, "?")))
 	k[shape]++
 	return fmt.Sprintf("%s.%d", shape, k[shape])
-}
-
-// mark stands for the shape in a key, and for how many statements of the file have that shape. Where two versions of a file have the same
-// mark, the keys of that shape name the same statements in both.
-func (k keys) mark(key string) string {
-	shape, _, _ := strings.Cut(key, ".")
-	sum := sha256.Sum256(fmt.Append(nil, shape, " ", k[shape]))
-	return base64.RawURLEncoding.EncodeToString(sum[:3])
-}
-
-func (k keys) marks() (list []string) {
-	for shape := range k {
-		list = append(list, k.mark(shape))
-	}
-	slices.Sort(list)
-	return list
 }
 
 // Bounds of what a pin shows. A digest stands for the rest.

@@ -64,17 +64,12 @@ func newOracle(dsn, client string, s *suite) (*oracle, error) {
 
 // recording returns what PostgreSQL answers to a file, from the cache if it is there.
 func (o *oracle) recording(name string) ([]Exchange, error) {
-	hash := sha256.New()
-	fmt.Fprintln(hash, recordingFormat, o.version)
-	for _, file := range append(o.suite.prerequisites(name), name) {
-		script, err := o.suite.script(file)
-		if err != nil {
-			return nil, err
-		}
-		fmt.Fprintln(hash, script)
+	edition, err := o.edition(name)
+	if err != nil {
+		return nil, err
 	}
 	dir := filepath.Join(o.suite.dir, "recordings")
-	path := filepath.Join(dir, name+"-"+hex.EncodeToString(hash.Sum(nil)[:8])+".gob.gz")
+	path := filepath.Join(dir, name+"-"+edition+".gob.gz")
 	if list, err := load(path); err == nil {
 		return list, nil
 	}
@@ -96,6 +91,20 @@ func (o *oracle) recording(name string) ([]Exchange, error) {
 		return nil, err
 	}
 	return list, save(path, list)
+}
+
+// edition returns the digest of all that decides the recording of a file.
+func (o *oracle) edition(name string) (string, error) {
+	hash := sha256.New()
+	fmt.Fprintln(hash, recordingFormat, o.version)
+	for _, file := range append(o.suite.prerequisites(name), name) {
+		script, err := o.suite.script(file)
+		if err != nil {
+			return "", err
+		}
+		fmt.Fprintln(hash, script)
+	}
+	return hex.EncodeToString(hash.Sum(nil)[:8]), nil
 }
 
 func load(path string) ([]Exchange, error) {

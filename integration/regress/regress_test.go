@@ -74,7 +74,7 @@ func TestRegress(t *testing.T) {
 	if *files != "" {
 		t.Log(r.String())
 	}
-	t.Run("pins", func(t *testing.T) { checkPins(t, s, r) })
+	t.Run("pins", func(t *testing.T) { checkPins(t, oracle, r) })
 	if *files == "" {
 		t.Run("patterns", func(t *testing.T) { checkPatterns(t, rules, r) })
 	}
@@ -197,6 +197,7 @@ func (r *replayed) compare(sql string, want, got Answer) outcome {
 	if o.class != same {
 		o.detail = detail(want, got)
 	}
+	r.marks[o.key] = markOf(sql, want)
 	r.answers[o.key] = func() string { return pinned(sql, got) }
 	return o
 }

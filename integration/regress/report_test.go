@@ -27,12 +27,14 @@ type tally struct {
 	equal int
 	// answers has, by the key of each statement, a function that writes our answer as a pin has it.
 	answers map[string]func() string
-	keys    keys
-	used    map[*reason]bool
+	// marks has, by the key of each statement, its mark with PostgreSQL's answer.
+	marks map[string]string
+	keys  keys
+	used  map[*reason]bool
 }
 
 func newTally() tally {
-	return tally{answers: map[string]func() string{}, keys: keys{}, used: map[*reason]bool{}}
+	return tally{answers: map[string]func() string{}, marks: map[string]string{}, keys: keys{}, used: map[*reason]bool{}}
 }
 
 func (t *tally) add(o outcome) {
