@@ -69,9 +69,12 @@ lint:
 	$(TOOL) staticcheck -tags apps,deployments,postgres18 ./...
 	test -z "$$($(TOOL) gofumpt -l $$(git ls-files '*.go' | grep -v /testdata/))"
 
+# The tests of session take as long as all others together, so they run in two halves, each with both processors.
+test: SCRIPTS = ^Test(Transcripts|Schedules)$$
 test:
-	go test -count=1 ./internal/tidy ./session
-	go test $$(go list ./... | grep -v -e /integration -e /simtest -e '/tidy$$' -e '/session$$')
+	go test $$(go list ./... | grep -v -e /integration -e /simtest -e '/session$$')
+	go test -skip '$(SCRIPTS)' ./session
+	go test -run '$(SCRIPTS)' ./session
 
 # All timers of a synctest bubble share one state of the race detector, which ends with
 # SIGSEGV in StackDepot::Put when two processors run them at once (Go 1.26): -cpu 1. What
