@@ -29,6 +29,13 @@ func TestSchedules(t *testing.T) {
 		pattern = "testdata/" + onProcesses + ".txt"
 	}
 	golden.Files(t, pattern, func(t *testing.T, name, text string) {
+		if golden.Oracle() != "" { // A file begins with an empty database, as it does in package session's tests.
+			own := golden.Connect(t).ExecParams(t.Context(), "SELECT current_database()", nil, nil, nil, nil).Read()
+			if own.Err != nil {
+				t.Fatal(own.Err)
+			}
+			servers[0].Database = string(own.Rows[0][0])
+		}
 		golden.Transcript(t, name, sqltest.Schedule(t, servers, text))
 	})
 }
