@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"polyreme/internal/golden"
 )
 
 const (
@@ -117,16 +119,33 @@ func (s *schedule) show(who string, limit time.Duration, must bool) {
 	if must {
 		limit = endsAfter
 	}
-	select {
-	case got := <-c.answer:
-		c.answer = nil
-		fmt.Fprintf(&s.out, "    %s> %s\n", who, got)
-	case <-time.After(limit):
-		if must {
-			s.t.Errorf("session %s does not answer", who)
+	for began := time.Now(); ; {
+		select {
+		case got := <-c.answer:
+			c.answer = nil
+			fmt.Fprintf(&s.out, "    %s> %s\n", who, got)
+			return
+		case <-time.After(limit):
 		}
-		fmt.Fprintf(&s.out, "    %s> (waits)\n", who)
+		if time.Since(began) >= endsAfter || !s.onlySlow(c) {
+			break
+		}
 	}
+	if must {
+		s.t.Errorf("session %s does not answer", who)
+	}
+	fmt.Fprintf(&s.out, "    %s> (waits)\n", who)
+}
+
+// onlySlow tells whether a session of PostgreSQL that has not answered yet waits for nobody. On simulated time no statement is slow.
+func (s *schedule) onlySlow(c *scheduled) bool {
+	if golden.Oracle() == "" {
+		return false
+	}
+	conn := s.connect(0)
+	defer conn.Close(context.Background())
+	const waiting = "SELECT FROM pg_stat_activity WHERE pid = %d AND (wait_event_type = 'Lock' OR wait_event IN ('PgSleep', 'SafeSnapshot'))"
+	return execute(conn, fmt.Sprintf(waiting, c.conn.PID())) == "SELECT 0"
 }
 
 // close ends the sessions: what they wait for ends with the others.
