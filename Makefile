@@ -54,7 +54,7 @@ check check-long: export GOMEMLIMIT := 4GiB
 
 # Nothing in lint or sim depends on the clock, so they can make do with the time in which other tests wait.
 check: ## all that CI runs, with the seconds of each step
-	@MAKE=$(MAKE) scripts/steps.sh setup build +lint,sim test regress regress-15-short integration
+	@MAKE=$(MAKE) scripts/steps.sh setup build +lint test regress regress-15-short +sim integration
 
 check-long: ## the other tests: a release has to pass both
 	@MAKE=$(MAKE) scripts/steps.sh setup-long build race processors regress-15 isolation isolation-15 integration-long pg-compare

@@ -4,7 +4,7 @@
 # without the nodes' logs that stand between them.
 #
 # A target that is written with a + before it runs in the background, at the lowest priority. It gets the processor time that the
-# later targets leave while their tests wait. Its output is shown when it has ended. +A,B makes A and then B in that way.
+# later targets leave while their tests wait. Its output is shown when it has ended.
 set -uo pipefail
 report='' status=0 dir=$(mktemp -d) behind='' behind_pid=''
 output=$dir/output
@@ -36,9 +36,8 @@ for target in "$@"; do
   if [[ $target == +* ]] || ! kill -0 "$behind_pid" 2>/dev/null; then join; fi
   goes_on || break
   if [[ $target == +* ]]; then
-    IFS=, read -ra targets <<<"${target#+}"
     set -m # The job gets a process group, so that all of it can be ended.
-    nice -n 19 "${MAKE:-make}" --no-print-directory "${targets[@]}" </dev/null >"$dir/behind" 2>&1 &
+    nice -n 19 "${MAKE:-make}" --no-print-directory "${target#+}" </dev/null >"$dir/behind" 2>&1 &
     behind=$target behind_pid=$!
     set +m
     continue
