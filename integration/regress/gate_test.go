@@ -70,7 +70,7 @@ func (t *tally) pins(script string, was *pinFile) *pinFile {
 // changes describes how a file differs from what was pinned.
 func (t *tally) changes(was, now *pinFile) (list []string) {
 	all, held := now.script == was.script, t.heldKeys(was)
-	if all && now.equal < was.equal {
+	if now.equal < was.equal {
 		list = append(list, fmt.Sprintf("%d answers are PostgreSQL's and %d are different, but it was %d and %d", now.equal, now.different, was.equal, was.different))
 	}
 	old, differs := was.byKey(), now.byKey()

@@ -10,7 +10,7 @@ import (
 
 // Another minor version of PostgreSQL
 //
-// A new machine gets the newest suite, and any server of that major version. So a file may have statements that the pins know nothing of,
+// A machine may have another minor version of the suite or of the server. So a file may have statements that the pins know nothing of,
 // and the server may answer some of the old ones otherwise. Neither is a change of Polyreme's. To tell these from one that is, the pins
 // keep a mark of each statement together with PostgreSQL's answer. A statement whose mark is known is held to its answer as before.
 
