@@ -129,6 +129,9 @@ func (c *conn) beforeBlock() error {
 		return c.reply.err
 	}
 	if c.inMessage { // COPY reads its data while it runs
+		if e := c.terminated.Load(); e != nil {
+			return e
+		}
 		return nil
 	}
 	if c.idle.err == nil { // neither half a message nor a delivery begins the limit again
@@ -194,16 +197,28 @@ func (c *conn) drain() {
 	}
 }
 
-// terminate ends the connection as soon as its running statement, which is
-// canceled, has ended.
+// terminate cancels the running statement and ends the connection. No further message is run,
+// and a client that neither sends nor reads cannot keep the session and its locks.
 func (c *conn) terminate(why *pgerr.Error) {
 	if !c.terminated.CompareAndSwap(nil, why) {
 		return
 	}
-	if c.busySince.Load() == 0 {
-		c.net.SetReadDeadline(time.Now())
-	}
 	c.cancelStatement(why)
+	c.net.SetReadDeadline(time.Now())
+	c.net.SetWriteDeadline(time.Now().Add(lastWriteTimeout))
+}
+
+// lastWriteTimeout is how long a client has to read why its connection ends.
+const lastWriteTimeout = time.Second
+
+// write sends answers to the client.
+func (c *conn) write(answers []byte) error {
+	c.net.SetWriteDeadline(time.Now().Add(writeTimeout))
+	if c.terminated.Load() != nil { // The line above may have replaced the deadline that terminate has set.
+		c.net.SetWriteDeadline(time.Now().Add(lastWriteTimeout))
+	}
+	_, err := c.net.Write(answers)
+	return err
 }
 
 // readFailed answers a message that could not be read. It returns nil when
@@ -246,7 +261,10 @@ func (c *conn) tooLarge(large *errTooLarge) error {
 
 // handle runs one message. An error ends the connection.
 func (c *conn) handle(kind byte, body []byte) (err error) {
-	c.busySince.Store(c.server.uptime())
+	c.busySince.Store(c.server.uptime()) // From here on, terminate cancels the statement.
+	if e := c.terminated.Load(); e != nil {
+		return c.fatal(e)
+	}
 	c.inMessage, c.ready = true, false
 	if c.idle.err != nil {
 		c.idle.err, c.idle.until = nil, time.Time{}
@@ -381,6 +399,9 @@ func (c *conn) statementContext() context.Context {
 	defer c.mu.Unlock()
 	if c.ctx.Err() != nil && context.Cause(c.ctx) == ErrCanceledByUser {
 		c.ctx, c.cancel = context.WithCancelCause(c.server.ctx)
+		if e := c.terminated.Load(); e != nil {
+			c.cancel(e)
+		}
 	}
 	return c.ctx
 }

@@ -87,6 +87,9 @@ func (in *CopyIn) Next() ([]byte, error) {
 }
 
 func (in *CopyIn) readFailed(err error) error {
+	if e := in.c.terminated.Load(); e != nil {
+		return e
+	}
 	if large, ok := err.(*errTooLarge); ok {
 		return &pgerr.Error{Severity: "FATAL", Code: pgerr.ProgramLimitExceeded, Message: large.Error()}
 	}

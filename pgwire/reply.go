@@ -2,7 +2,6 @@ package pgwire
 
 import (
 	"encoding/binary"
-	"time"
 
 	"polyreme/pgsql/types"
 	"polyreme/pgsql/types/charset"
@@ -73,8 +72,7 @@ func (r *Reply) flush() {
 		return
 	}
 	if r.err == nil && r.conn != nil {
-		r.conn.net.SetWriteDeadline(time.Now().Add(writeTimeout))
-		_, r.err = r.conn.net.Write(r.out)
+		r.err = r.conn.write(r.out)
 	}
 	if cap(r.out) > outputKeepBytes {
 		r.out = nil

@@ -224,7 +224,7 @@ func (s *Server) refuse(c net.Conn, err error) {
 		fatal.Severity = "FATAL"
 		e = &fatal
 	}
-	c.SetWriteDeadline(time.Now().Add(time.Second))
+	c.SetWriteDeadline(time.Now().Add(lastWriteTimeout))
 	c.Write(appendError(nil, 'E', e, nil))
 }
 
