@@ -16,7 +16,7 @@ import (
 // checkPins fails for each statement whose answer is neither PostgreSQL's nor pinned. With -rewrite it writes the pins.
 func checkPins(t *testing.T, reference *oracle, r report) {
 	for _, name := range slices.Sorted(maps.Keys(r)) {
-		script, err := reference.edition(name)
+		edition, err := reference.edition(name)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -33,14 +33,14 @@ func checkPins(t *testing.T, reference *oracle, r report) {
 		if err != nil {
 			t.Fatalf("%s: %v", path, err)
 		}
-		now := r[name].pins(script, was)
+		now := r[name].pins(edition, was)
 		if golden.Rewriting() {
 			if err := now.write(path); err != nil {
 				t.Fatal(err)
 			}
 			continue
 		}
-		if now.script != was.script {
+		if now.edition != was.edition {
 			t.Logf("%s was written for another minor version of the suite or the server, so what is new in %s is not compared", path, name)
 		}
 		for _, change := range r[name].changes(was, now) {
@@ -51,29 +51,32 @@ func checkPins(t *testing.T, reference *oracle, r report) {
 
 // pins returns what a file has reached. A statement that was pinned before keeps its text, so that PostgreSQL's OIDs and times
 // in it make no noise in a diff.
-func (t *tally) pins(script string, was *pinFile) *pinFile {
-	f, old := &pinFile{script: script, equal: t.equal, different: t.count[different]}, was.byKey()
+func (t *tally) pins(e edition, was *pinFile) *pinFile {
+	f, old := &pinFile{edition: e, equal: t.equal, different: t.count[different]}, byKey(was.pins)
 	for _, o := range t.outcomes {
 		if o.class == otherPlan || o.class >= foreign {
 			continue
 		}
-		p := pin{key: o.key, class: classNames[o.class], sql: clip(o.sql, pinnedBytesMax), answer: t.answers[o.key]()}
-		if before, is := old[p.key]; is && was.script == script {
+		p := pin{key: o.key, mark: t.marks[o.key], class: classNames[o.class], sql: clip(o.sql, pinnedBytesMax), answer: t.answers[o.key]()}
+		if before, is := old[p.key]; is && was.script == e.script {
 			p.sql = before.sql
 		}
 		f.pins = append(f.pins, p)
 	}
-	f.known = t.knownMarks(f.pins)
+	f.known = t.knownMarks(byKey(f.pins))
 	return f
 }
 
 // changes describes how a file differs from what was pinned.
 func (t *tally) changes(was, now *pinFile) (list []string) {
-	all, held := now.script == was.script, t.heldKeys(was)
+	all, held, pins := now.edition == was.edition, t.heldKeys(was), was.pins
+	if now.script != was.script {
+		pins = t.movedPins(was, held)
+	}
 	if now.equal < was.equal {
 		list = append(list, fmt.Sprintf("%d answers are PostgreSQL's and %d are different, but it was %d and %d", now.equal, now.different, was.equal, was.different))
 	}
-	old, differs := was.byKey(), now.byKey()
+	old, differs := byKey(pins), byKey(now.pins)
 	for _, o := range t.outcomes {
 		_, isPinned := old[o.key]
 		if p, is := differs[o.key]; is && !isPinned && (all || held[o.key]) {
@@ -81,10 +84,7 @@ func (t *tally) changes(was, now *pinFile) (list []string) {
 		}
 	}
 	// A pin is compared with our answer alone. It holds also when PostgreSQL happens to agree.
-	for _, p := range was.pins {
-		if !all && !held[p.key] {
-			continue
-		}
+	for _, p := range pins {
 		answer, ran := t.answers[p.key]
 		if !ran {
 			list = append(list, "a pinned statement was not run: "+p.sql)

@@ -95,23 +95,32 @@ func TestGate(t *testing.T) {
 	}
 	const right, reasoned, plan, counter = "SELECT 1", "SELECT pg_relation_size('t')", "EXPLAIN TABLE t", "SELECT wal_bytes FROM pg_stat_wal"
 	const newRight, newWrong, newRefused = "VALUES (1)", "SELECT 2", "LOAD 'new'" // of a later minor version
+	const newReasoned = "SELECT pg_relation_size('new')"                          // It takes the key of the pinned statement.
 	ours := map[string]Answer{
 		right: rows("1"), reasoned: rows("4096"), plan: rows("Index Scan"), counter: rows("7"),
-		newRight: rows("1"), newWrong: rows("3"), newRefused: {Code: "0A000"},
+		newRight: rows("1"), newWrong: rows("3"), newRefused: {Code: "0A000"}, newReasoned: rows("8192"),
 	}
-	play := func(changed string, answer Answer, added ...string) *tally {
+	first, laterServer, laterScript := edition{"a", "18.0"}, edition{"a", "18.1"}, edition{"b", "18.0"}
+	play := func(e edition, changed string, answer Answer) *tally {
+		var added []string
+		if e == laterScript {
+			added = []string{newRight, newWrong, newRefused, newReasoned}
+		}
 		r := (&replayed{rules: all, spoiled: map[string]bool{}}).goOnWith("stats")
 		r.tally, r.player.numbers = newTally(), newTranslation("")
 		for _, sql := range append(added, right, reasoned, plan, counter) {
-			got := ours[sql]
+			want, got := rows("1"), ours[sql]
+			if e == laterServer && sql == reasoned {
+				want = rows("2")
+			}
 			if sql == changed {
 				got = answer
 			}
-			r.note(Exchange{SQL: sql, Request: query(sql), Answer: rows("1")}, got, nil, false)
+			r.note(Exchange{SQL: sql, Request: query(sql), Answer: want}, got, nil, false)
 		}
 		return &r.tally
 	}
-	was, err := parsePins(play("", Answer{}).pins("script", &pinFile{}).String())
+	was, err := parsePins(play(first, "", Answer{}).pins(first, &pinFile{}).String())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -130,11 +139,11 @@ func TestGate(t *testing.T) {
 		{"a counter changes", counter, rows("8"), false},
 		{"a counter has no row", counter, rows(), true},
 	} {
-		for script, added := range map[string][]string{"script": nil, "later script": {newRight, newWrong, newRefused}} {
-			now := play(c.sql, c.answer, added...)
-			changes := strings.Join(now.changes(was, now.pins(script, was)), "\n")
+		for _, e := range []edition{first, laterServer, laterScript} {
+			now := play(e, c.sql, c.answer)
+			changes := strings.Join(now.changes(was, now.pins(e, was)), "\n")
 			if c.fails && !strings.Contains(changes, c.sql) || !c.fails && changes != "" {
-				t.Errorf("%s in the %s: the gate says %q", c.name, script, changes)
+				t.Errorf("%s in the edition %v: the gate says %q", c.name, e, changes)
 			}
 		}
 	}

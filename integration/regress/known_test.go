@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 )
@@ -26,26 +27,14 @@ func markOf(sql string, a Answer) string {
 			text = fmt.Appendln(text, r.Rows)
 		}
 	}
-	return shortDigest(longNumbers.ReplaceAll(text, nil))
-}
-
-func shortDigest(text []byte) string {
-	sum := sha256.Sum256(text)
+	sum := sha256.Sum256([]byte(longNumbers.ReplaceAllString(steady(string(text)), "")))
 	return base64.RawURLEncoding.EncodeToString(sum[:])[:5]
 }
 
-// pinMark is the mark of a statement that has a pin. It includes the key, which a new statement of the same shape may have taken.
-func (t *tally) pinMark(key string) string { return shortDigest([]byte(key + t.marks[key])) }
-
 // knownMarks returns pinFile.known.
-func (t *tally) knownMarks(pins []pin) (list []string) {
-	differs := map[string]bool{}
-	for _, p := range pins {
-		differs[t.marks[p.key]] = true
-		list = append(list, t.pinMark(p.key))
-	}
-	for _, mark := range t.marks {
-		if !differs[mark] {
+func (t *tally) knownMarks(pins map[string]pin) (list []string) {
+	for key, mark := range t.marks {
+		if _, isPinned := pins[key]; !isPinned {
 			list = append(list, mark)
 		}
 	}
@@ -56,19 +45,38 @@ func (t *tally) knownMarks(pins []pin) (list []string) {
 // heldKeys returns the keys of the statements that are held to the pins of another minor version. A new statement that is answered otherwise
 // here may leave other objects behind, so the differences that follow from earlier ones are left out after it.
 func (t *tally) heldKeys(was *pinFile) map[string]bool {
-	held, pins := map[string]bool{}, was.byKey()
+	held := map[string]bool{}
 	for key, mark := range t.marks {
-		if _, isPinned := pins[key]; isPinned {
-			mark = t.pinMark(key)
-		}
-		_, held[key] = slices.BinarySearch(was.known, mark)
+		_, known := slices.BinarySearch(was.known, mark)
+		held[key] = known || slices.ContainsFunc(was.pins, func(p pin) bool { return p.mark == mark })
 	}
 	astray := false
 	for _, o := range t.outcomes {
-		astray = astray || !held[o.key]
+		astray = astray || !held[o.key] && o.class != otherPlan
 		if astray && (o.class == errorFollows || o.class == answerFollows) {
 			held[o.key] = false
 		}
 	}
 	return held
+}
+
+// movedPins returns the pins of another script under the keys that their statements have now, which a new statement of the same shape shifts.
+// It leaves out the pins of statements that are gone. Of several statements with one mark, each that still gives a pinned answer gets that pin.
+func (t *tally) movedPins(was *pinFile, held map[string]bool) (moved []pin) {
+	byMark := map[string][]string{}
+	for _, key := range slices.Sorted(maps.Keys(t.marks)) {
+		byMark[t.marks[key]] = append(byMark[t.marks[key]], key)
+	}
+	for _, p := range was.pins {
+		keys := slices.DeleteFunc(slices.Clone(byMark[p.mark]), func(key string) bool { return held[key] && t.answers[key]() != p.answer })
+		if len(keys) == 0 {
+			keys = byMark[p.mark]
+		}
+		for _, key := range keys {
+			if p.key = key; held[key] {
+				moved = append(moved, p)
+			}
+		}
+	}
+	return moved
 }

@@ -15,6 +15,8 @@ import (
 type pin struct {
 	// key finds the statement again. It does not depend on the values that psql writes into the statement.
 	key string
+	// mark finds the statement in another minor version of the suite (known_test.go).
+	mark string
 	// class and sql are for the reader. Only the answer is compared.
 	class, sql string
 	answer     string
@@ -22,25 +24,24 @@ type pin struct {
 
 // A pinFile is what a file of the suite has reached.
 type pinFile struct {
-	// script is the digest of the file, of those that run before it, and of the version of the server that has answered them.
-	script string
+	edition
 	// equal counts the answers that are PostgreSQL's, and different those that are wrong without a reason. Neither counts plans.
 	equal, different int
-	// known has the marks of the statements, in order (known_test.go).
+	// known has the marks of the statements without a pin, sorted.
 	known []string
 	pins  []pin
 }
 
 const (
-	pinHeader  = "script %s, %d equal, %d different\n"
+	pinHeader  = "script %s on %s has %d equal, %d different\n"
 	knownLabel = "\nknown: "
 )
 
 func (f *pinFile) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, pinHeader, f.script, f.equal, f.different)
+	fmt.Fprintf(&b, pinHeader, f.script, f.server, f.equal, f.different)
 	for _, p := range f.pins {
-		fmt.Fprintf(&b, "\n%s %s: %s\n%s", p.key, p.class, p.sql, p.answer)
+		fmt.Fprintf(&b, "\n%s %s %s: %s\n%s", p.key, p.mark, p.class, p.sql, p.answer)
 	}
 	return b.String() + knownLabel + strings.Join(f.known, " ") + "\n"
 }
@@ -49,7 +50,7 @@ func parsePins(text string) (*pinFile, error) {
 	text, known, _ := strings.Cut(text, knownLabel)
 	f := &pinFile{known: strings.Fields(known)}
 	paragraphs := strings.Split(strings.TrimSuffix(text, "\n"), "\n\n")
-	if _, err := fmt.Sscanf(strings.Replace(paragraphs[0], ",", " ,", 1), "script %s , %d equal, %d different", &f.script, &f.equal, &f.different); err != nil {
+	if _, err := fmt.Sscanf(paragraphs[0]+"\n", pinHeader, &f.script, &f.server, &f.equal, &f.different); err != nil {
 		return nil, fmt.Errorf("first line: %w", err)
 	}
 	for _, paragraph := range paragraphs[1:] {
@@ -57,6 +58,7 @@ func parsePins(text string) (*pinFile, error) {
 		var head string
 		head, p.answer, _ = strings.Cut(paragraph+"\n", "\n")
 		p.key, head, _ = strings.Cut(head, " ")
+		p.mark, head, _ = strings.Cut(head, " ")
 		p.class, p.sql, _ = strings.Cut(head, ": ")
 		f.pins = append(f.pins, p)
 	}
@@ -78,9 +80,9 @@ func (f *pinFile) write(path string) error {
 	return os.WriteFile(path, []byte(f.String()), 0o644)
 }
 
-func (f *pinFile) byKey() map[string]pin {
+func byKey(list []pin) map[string]pin {
 	pins := map[string]pin{}
-	for _, p := range f.pins {
+	for _, p := range list {
 		pins[p.key] = p
 	}
 	return pins

@@ -69,7 +69,7 @@ func (o *oracle) recording(name string) ([]Exchange, error) {
 		return nil, err
 	}
 	dir := filepath.Join(o.suite.dir, "recordings")
-	path := filepath.Join(dir, name+"-"+edition+".gob.gz")
+	path := filepath.Join(dir, name+"-"+digest(fmt.Sprintln(recordingFormat, o.version, edition.script))+".gob.gz")
 	if list, err := load(path); err == nil {
 		return list, nil
 	}
@@ -93,18 +93,23 @@ func (o *oracle) recording(name string) ([]Exchange, error) {
 	return list, save(path, list)
 }
 
-// edition returns the digest of all that decides the recording of a file.
-func (o *oracle) edition(name string) (string, error) {
+// An edition is what decides PostgreSQL's answers to a file.
+type edition struct {
+	script string // the digest of the file and of those that run before it
+	server string // the version, such as 18.6
+}
+
+func (o *oracle) edition(name string) (edition, error) {
 	hash := sha256.New()
-	fmt.Fprintln(hash, recordingFormat, o.version)
 	for _, file := range append(o.suite.prerequisites(name), name) {
 		script, err := o.suite.script(file)
 		if err != nil {
-			return "", err
+			return edition{}, err
 		}
 		fmt.Fprintln(hash, script)
 	}
-	return hex.EncodeToString(hash.Sum(nil)[:8]), nil
+	server, _, _ := strings.Cut(o.version, " ")
+	return edition{script: hex.EncodeToString(hash.Sum(nil)[:8]), server: server}, nil
 }
 
 func load(path string) ([]Exchange, error) {
