@@ -57,7 +57,8 @@ func isMathFunction(name string) bool {
 // sum for arm64. It does so for amd64 only with GOAMD64=v3, and the results differ in the last bit.
 func TestNothingIsFused(t *testing.T) {
 	const control = "polyreme/internal/tidy/testdata/fused"
-	args := []string{"build", "-gcflags=-d=fmahash=vy", control}
+	// SQLite is the largest part of this build, and only its declarations are needed, so the compiler does not optimize it.
+	args := []string{"build", "-gcflags=modernc.org/...=-dwarf=false -N -l", "-gcflags=-dwarf=false -d=fmahash=vy", control}
 	for room := range computing(t) {
 		args = append(args, "polyreme/"+room)
 	}
