@@ -173,7 +173,7 @@ func TestShutdownBetweenDeliveries(t *testing.T) {
 			close(done)
 		}()
 		h.deliver("one")
-		if got := h.until("ReadyForQuery"); !strings.HasSuffix(got, "Error(FATAL 57P01 terminating connection due to administrator command) closed") {
+		if got := h.until("ReadyForQuery"); !strings.HasSuffix(got, terminatedAnswer) {
 			t.Errorf("got %s", got)
 		}
 		<-done

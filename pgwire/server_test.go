@@ -559,7 +559,7 @@ func TestShutdownTellsIdleClients(t *testing.T) {
 			h.server.Shutdown(context.Background())
 			close(done)
 		}()
-		want := "Error(FATAL 57P01 terminating connection due to administrator command) closed"
+		want := terminatedAnswer
 		if got := h.until("ReadyForQuery"); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
@@ -604,7 +604,6 @@ func TestShutdownInTransaction(t *testing.T) {
 				h.server.Shutdown(context.Background())
 				close(done)
 			}()
-			const end = "Error(FATAL 57P01 terminating connection due to administrator command) closed"
 			if !forgotten {
 				for range 5 {
 					time.Sleep(drainPause / 2)
@@ -618,8 +617,8 @@ func TestShutdownInTransaction(t *testing.T) {
 					t.Errorf("commit: %s", got)
 				}
 			}
-			if got := h.until("ReadyForQuery"); got != end {
-				t.Errorf("got %s, want %s", got, end)
+			if got := h.until("ReadyForQuery"); got != terminatedAnswer {
+				t.Errorf("got %s, want %s", got, terminatedAnswer)
 			}
 			if took := time.Since(began); forgotten && took > drainPause {
 				t.Errorf("a forgotten transaction was kept for %v", took)
