@@ -19,7 +19,6 @@ const (
 	// not look at it.
 	forwardCostly = 1
 	// forwardNotices says that the entries of a batch are followed by their notices, one for each, of which some may be empty.
-	// No entry has a notice before raftlog.HandOver is in force.
 	forwardNotices = 2
 )
 

@@ -51,11 +51,15 @@ func (p *peers) checkRelease(g greeting) error {
 		p.refusals.warn(messageRefused, g.id, err)
 		return err
 	}
-	err := g.release.check(g.id, own)
-	if err != nil {
+	if err := g.release.check(g.id, own); err != nil {
 		p.refusals.warn(messageRefusing, g.id, err)
+		return err
 	}
-	return err
+	if g.release.knows == raftlog.Version6 {
+		p.refusals.warn(MessageAllAtOnce, g.id, errFormat6)
+		return errFormat6
+	}
+	return nil
 }
 
 // refusals tells the log of nodes that are refused. They call again many times in a second.

@@ -9,24 +9,26 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Nodes of release 0.1.0 cannot be in one cluster with this release. All that is left to do is to recognize them and to say so.
+// Nodes of releases before 0.3.0 cannot be in one cluster with this release. All that is left to do is to recognize them and to say so.
 //
 // Those of format 1 begin a connection with "PR", the version 1 and its kind, and get no answer to that. Those of format 5
-// greet with version 2, which lacks release, commit and formats. Both hang up on a greeting of any other version.
+// greet with version 2, which lacks release, commit and formats. Both hang up on a greeting of any other version. Those of format 6 name it in their greeting.
 const (
 	peerVersionFormat1 = 1
 	peerVersionFormat5 = 2
 )
 
 // MessageAllAtOnce is what the log says of such a node.
-const MessageAllAtOnce = "a node of release 0.1.0 cannot work with this release: upgrade all nodes at once"
+const MessageAllAtOnce = "a node of a release before 0.3.0 cannot work with this release: upgrade all nodes at once"
 
-// ErrFormat1 and errFormat5 say what runs at an address, and name the ways to upgrade it.
+// These errors say what runs at an address, and name the ways to upgrade it.
 var (
 	ErrFormat1 error = &strangerError{"a node of release 0.1.0 with format 1: stop all nodes, and start them with this release. " +
-		"Only release 0.2.0 is upgraded to this one node by node"}
+		"Only release 0.3 is upgraded to this one node by node"}
 	errFormat5 error = &strangerError{"a node of release 0.1.0 with format 5: stop all nodes and start them with this release, " +
-		"or upgrade them node by node to release 0.2.0 first"}
+		"or upgrade them node by node to release 0.2.0 and then to 0.3.1 first"}
+	errFormat6 error = &strangerError{"a node of release 0.2.0 with format 6: stop all nodes and start them with this release, " +
+		"or upgrade them node by node to release 0.3.1 first"}
 )
 
 // answersFormat5 reports whether the node at addr, which has hung up on our greeting, runs with format 5.

@@ -102,7 +102,7 @@ func (n *Node) nextVersion(ctx context.Context) (raftlog.Version, error) {
 }
 
 // ErrOldFormat refuses a write before the leader has raised the format.
-var ErrOldFormat = pgerr.New(pgerr.CannotConnectNow, "the cluster still has the format of release 0.1.0, or this node has not caught up").
+var ErrOldFormat = pgerr.New(pgerr.CannotConnectNow, "the cluster still has the format of a release before 0.3.0, or this node has not caught up").
 	WithHint("Try again in a moment. If the upgrade fails, the log of the leader says why.")
 
 // awaitWritable returns when this release can write entries in the format that is in force.

@@ -16,8 +16,8 @@ import (
 //	wait    byte
 //	want    uvarint
 //	width   uvarint
-//	flags   uvarint   1 yields, 2 wary, 4 jumps, 8 inherits, 16 only follows; the last two not before raftlog.HandOver is in force
-//	seen    uvarint   0 before raftlog.OutdatedRequests is in force, as is the flag wary
+//	flags   uvarint   1 yields, 2 wary, 4 jumps, 8 inherits, 16 only follows
+//	seen    uvarint   Request.Seen
 //	only    an owner: its node as uvarint length and bytes, and uvarint
 //
 // and up to the end

@@ -162,10 +162,7 @@ func (n *Node) stopWrites(ctx context.Context) error {
 			return fmt.Errorf("node %s does not answer: start or remove it, and run the command again", other.Name)
 		}
 	}
-	switch {
-	case !n.store.Version().Has(raftlog.OperatorSettings):
-		return errors.New("a cluster cannot be demoted during an upgrade: finish that first")
-	case n.archiver.Status().Location == "":
+	if n.archiver.Status().Location == "" {
 		return archiver.ErrNoArchive
 	}
 	if err := n.setDemoted(ctx, true); err != nil {

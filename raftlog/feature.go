@@ -4,7 +4,7 @@ package raftlog
 //
 //	if store.Version().Has(raftlog.Conditions) { … }
 //
-// A question is asked for one of two reasons, and the table below keeps them apart.
+// A question is asked for one of two reasons.
 //
 //   - Logs, files and archives of every released format are read for ever. Applying an old entry must do what its
 //     release did, so these questions stay.
@@ -39,43 +39,18 @@ const (
 	Normalization    // normalize() takes text that is not ASCII
 	SizeExponents    // pg_size_bytes takes an exponent
 
-	// Those of format 7, which the nodes use once all of them know it.
+	// Those of format 7.
 
-	SchemaWithinEntry     // functions see the types that earlier operations of their entry have made
-	LongSearchWords       // to_tsquery and websearch_to_tsquery leave out a word that is too long, and do not fail
-	IndexPages            // pg_class.relpages of an index has its size besides its form
-	NormalizingCollations // a new nondeterministic collation compares the canonical decompositions of texts
-	ExactKeys             // a new unique index compares arrays and rows by what is in them
-	MergedArchiveLog      // the writer of the archive merges small segments of the log, and removes them
-	OutdatedRequests      // a request for locks says on which state its rows were found
-	OldestViolations      // an error names the oldest of the violated keys, and shows the row that a check refuses in an upsert
-	MoreEntities          // the catalog has user-defined operator classes and families, conversions, table access methods, and text search parsers and templates
-	FileDictionaries      // text search has the templates ispell, synonym and thesaurus
-	OperatorSettings      // ALTER SYSTEM sets rules with ldap and oauth, revoked certificates, the audit log, kept backups and a copy of the archive
-	MoreHashes            // floats, numerics, intervals, arrays, ranges, jsonb and some other types have hash functions and hash partitions
-	OrderedSequences      // followers ask the leader for the values of a sequence with CACHE 1
-	RowRanges             // a large statement locks ranges of rows
-	EqualKeyLocks         // unique keys that are equal have one lock, also where their bytes differ
-	Slots                 // databases have replication slots, and a change stream
-	MoreFunctions         // functions may be in the language internal or set a role, and some more of PostgreSQL's own exist
-	BRINTrees             // a new BRIN index over columns is kept as a b-tree
-	ShapeKeys             // a new GiST or SP-GiST index has keys for points, boxes, circles and polygons
-	DomainRanges          // the bounds of a type of ranges may have a domain
-	PatternBrackets       // a brace that begins no bound is a character of a regular expression, and brackets of SIMILAR TO nest
-	Vectors               // the extension vector can be installed
-	BaseTypes             // a schema may declare shell types, base types, and ranges of bit strings
-	SmallExtensions       // the extensions moddatetime and tsm_system_rows can be installed
-	LaterDialect          // definitions and writes may have the syntax, the functions and the input forms of PostgreSQL 16 to 18
-	Subscriptions         // databases have subscriptions and replication origins
-	Levels                // a database has a level, 15 or 18, and at 18 the objects that only 18's catalogs can describe
-	ExtensionObjects      // extensions own tables and SQL: pg_cron, and those that are installed from their own files
-	RowVersions           // each write gives its rows a version, which is xmin
-	HandOver              // the lock of a hot row passes on before its holder has committed
-	RowHashes             // a row change knows its row by row_hash
-	TypedRowChanges       // the log has a RowChange in the place of the statement that changes rows
-	IndexRecords          // the keys of an index build travel as records, as the content of a table does
-	PatchRanges           // an entry may run ranges of a patch's records between its other operations
-	BoundBodies           // the leader binds the names in the function bodies that earlier releases have stored
+	SchemaWithinEntry // functions see the types that earlier operations of their entry have made
+	LongSearchWords   // to_tsquery and websearch_to_tsquery leave out a word that is too long, and do not fail
+	OldestViolations  // an error names the oldest of the violated keys, and shows the row that a check refuses in an upsert
+	MoreHashes        // floats, numerics, intervals, arrays, ranges, jsonb and some other types have hash functions and hash partitions
+	Slots             // databases have replication slots, and a change stream
+	PatternBrackets   // a brace that begins no bound is a character of a regular expression, and brackets of SIMILAR TO nest
+	LaterDialect      // definitions and writes may have the syntax, the functions and the input forms of PostgreSQL 16 to 18
+	Subscriptions     // databases have subscriptions and replication origins
+	RowVersions       // each write gives its rows a version, which is xmin
+	TypedRowChanges   // the log has a RowChange in the place of the statement that changes rows
 
 	featureCount
 )
@@ -103,41 +78,16 @@ var formats = [featureCount]Version{
 	Normalization:        Version6,
 	SizeExponents:        Version6,
 
-	SchemaWithinEntry:     Version7,
-	LongSearchWords:       Version7,
-	IndexPages:            Version7,
-	NormalizingCollations: Version7,
-	ExactKeys:             Version7,
-	MergedArchiveLog:      Version7,
-	OutdatedRequests:      Version7,
-	OldestViolations:      Version7,
-	MoreEntities:          Version7,
-	FileDictionaries:      Version7,
-	OperatorSettings:      Version7,
-	MoreHashes:            Version7,
-	OrderedSequences:      Version7,
-	RowRanges:             Version7,
-	EqualKeyLocks:         Version7,
-	Slots:                 Version7,
-	MoreFunctions:         Version7,
-	BRINTrees:             Version7,
-	ShapeKeys:             Version7,
-	DomainRanges:          Version7,
-	PatternBrackets:       Version7,
-	Vectors:               Version7,
-	BaseTypes:             Version7,
-	SmallExtensions:       Version7,
-	LaterDialect:          Version7,
-	Subscriptions:         Version7,
-	Levels:                Version7,
-	ExtensionObjects:      Version7,
-	RowVersions:           Version7,
-	HandOver:              Version7,
-	RowHashes:             Version7,
-	TypedRowChanges:       Version7,
-	IndexRecords:          Version7,
-	PatchRanges:           Version7,
-	BoundBodies:           Version7,
+	SchemaWithinEntry: Version7,
+	LongSearchWords:   Version7,
+	OldestViolations:  Version7,
+	MoreHashes:        Version7,
+	Slots:             Version7,
+	PatternBrackets:   Version7,
+	LaterDialect:      Version7,
+	Subscriptions:     Version7,
+	RowVersions:       Version7,
+	TypedRowChanges:   Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

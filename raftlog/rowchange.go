@@ -44,7 +44,7 @@ type RowHash uint8
 
 // The functions.
 const (
-	RowXXH3 RowHash = iota // that of RowHashes
+	RowXXH3 RowHash = iota // that of format 7
 	RowSHA                 // that of earlier formats
 )
 

@@ -27,7 +27,7 @@ const (
 
 	Version7 // is that of release 0.3.0
 
-	LastReleased = Version6 // the nodes of that release can be upgraded one by one
+	LastReleased = Version7 // the nodes of that release can be upgraded one by one
 	Newest       = Version7 // that this release knows
 )
 

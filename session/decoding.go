@@ -172,9 +172,7 @@ func (s *Session) advanceSlot(ctx context.Context, args []types.Value) (none typ
 // emitMessage is pg_logical_emit_message. The message of a transaction gets its place at the commit, so the result is an LSN before it.
 func (s *Session) emitMessage(ctx context.Context, args []types.Value) (none types.Value, err error) {
 	prefix, content := string(args[1].Bytes), args[2].Bytes
-	if err := s.needSlots(); err != nil {
-		return none, err
-	} else if !args[0].Bool() {
+	if !args[0].Bool() {
 		lsn, err := s.db.AlterSlot(ctx, raftlog.Slot{Action: raftlog.SlotMessage, Name: prefix, Text: string(content)})
 		return lsn.Value(), err
 	}

@@ -4,16 +4,9 @@ import (
 	"testing"
 
 	"polyreme/internal/sqltest"
-	"polyreme/raftlog"
 )
 
 // integration/extensions compares the answers with PostgreSQL's. These tests use the one extension with scripts that needs no files.
-
-func TestScriptsAwaitTheUpgrade(t *testing.T) {
-	c := sqltest.StartAt(t, 1, raftlog.LastReleased).Nodes[0].Connect()
-	sqltest.Expect(t, c, "CREATE EXTENSION pg_cron", "ERROR 0A000")
-	sqltest.Expect(t, c, "CREATE EXTENSION citext; CREATE TABLE t (); ALTER EXTENSION citext ADD TABLE t", "ERROR 0A000")
-}
 
 func TestMembersOnAllNodes(t *testing.T) {
 	nodes := sqltest.Start(t, 2).Nodes

@@ -10,7 +10,6 @@ import (
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 	"polyreme/service/database"
 )
 
@@ -34,7 +33,7 @@ func (s *Session) followLevel(ctx context.Context) {
 // raised returns the catalog of a database after its file has followed ALTER DATABASE. Where the file cannot be written now, clients
 // go on at the level that it has, and the next one tries again.
 func (m *Manager) raised(ctx context.Context, db *database.Database, cat *catalog.Catalog) *catalog.Catalog {
-	if !cat.AwaitsRaise() || m.config.Replayed != nil || !m.Machine.Version().Has(raftlog.Levels) {
+	if !cat.AwaitsRaise() || m.config.Replayed != nil {
 		return cat
 	}
 	ctx, done := context.WithTimeout(ctx, raiseLimit)

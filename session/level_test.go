@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"polyreme/internal/sqltest"
-	"polyreme/raftlog"
 )
 
 const (
@@ -45,12 +44,10 @@ func TestLevelDecidesTheVersion(t *testing.T) {
 
 func TestLevelOnlyRises(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := sqltest.StartAt(t, 2, raftlog.Version6).Nodes[0]
+		n := sqltest.Start(t, 2).Nodes[0]
 		a := n.Connect()
 		const set = "ALTER DATABASE postgres SET polyreme.postgres_version = "
-		sqltest.Expect(t, a, set+"18", "ERROR 0A000")
 		sqltest.Expect(t, a, set+"15", "")
-		raiseFormat(t, n)
 		sqltest.Expect(t, a, set+"17", "ERROR 22023")
 		sqltest.Expect(t, a, "SET polyreme.postgres_version = 18", "ERROR 55P02")
 		sqltest.Expect(t, a, "ALTER ROLE postgres SET polyreme.postgres_version = 18", "ERROR 55P02")

@@ -41,9 +41,6 @@ var (
 
 // callOrigins runs one of them.
 func (f *functions) callOrigins(name string, args []types.Value) (v types.Value, err error) {
-	if !f.db.Store.Version().Has(raftlog.Subscriptions) {
-		return v, pgerr.Unsupported("replication origins are not supported during an upgrade").WithHint("Finish the upgrade of all nodes first.")
-	}
 	defer f.client.AskAgain()
 	err = f.client.Amid(func(ctx context.Context) (err error) {
 		v, err = originCalls[name]((*Session)(f), ctx, cloned(args))

@@ -27,13 +27,6 @@ func (s *Session) mayReplicate(ctx context.Context) error {
 	if cat, me := s.currentAuthority(ctx); !cat.Attributes(me).Superuser && !cat.Attributes(me).Replication {
 		return pgerr.New(pgerr.InsufficientPrivilege, "must be superuser or replication role to use replication slots")
 	}
-	return s.needSlots()
-}
-
-func (s *Session) needSlots() error {
-	if !s.db.Store.Version().Has(raftlog.Slots) {
-		return pgerr.Unsupported("logical replication is not supported during an upgrade").WithHint("Finish the upgrade of all nodes first.")
-	}
 	return nil
 }
 

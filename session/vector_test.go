@@ -13,7 +13,6 @@ import (
 
 	"polyreme/internal/embeddings"
 	"polyreme/internal/sqltest"
-	"polyreme/raftlog"
 )
 
 // loadVectors makes the table items, whose tenants have 2 % of the rows each. indexes are created while it is empty.
@@ -225,13 +224,4 @@ func TestVectorIndexFollowsItsTable(t *testing.T) {
 			check(reader, sql)
 		}
 	})
-}
-
-func TestVectorsWaitForFormat7(t *testing.T) {
-	t.Parallel()
-	n := sqltest.StartAt(t, 2, raftlog.Version6).Nodes[0]
-	c := n.Connect()
-	sqltest.Expect(t, c, "CREATE EXTENSION vector", "ERROR 0A000")
-	raiseFormat(t, n)
-	sqltest.Expect(t, c, "CREATE EXTENSION vector; SELECT '[3,4]'::vector <-> '[0,0]'", "5")
 }

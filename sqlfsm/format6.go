@@ -4,23 +4,12 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm/sqlite"
 )
 
 // The builds of format 6
 //
 // That format has a kind of operation of its own for the records of a patch, and one for the keys of an index. These keys are values, and
-// their table has the bare name of its build. Nodes still write the second kind while the format is in force.
-
-// BeginKeys is Begin for an index, in a format without raftlog.IndexRecords.
-func (b Build) BeginKeys(shape Shape) []raftlog.Operation {
-	return []raftlog.Operation{{Kind: raftlog.OpExec, SQL: "CREATE TABLE " + b.name() + " " + string(shape)}}
-}
-
-// AppendKeys is Append for such a build. The list has so many records.
-func (b Build) AppendKeys(list []byte, records int) raftlog.Operation {
-	return raftlog.Operation{Kind: raftlog.OpFillIndex, Stage: uint64(b), Params: sqlite.RecordValues(list), Sets: records}
-}
+// their table has the bare name of its build.
 
 // fillValuesMax is how many values one statement of fillIndex stores.
 const fillValuesMax = 200

@@ -25,7 +25,7 @@ type Patch struct {
 	Build  Build
 	Tables []string // with those of inverted indexes
 	Before []byte   // for a graft: an encoded Entry with the DDL that comes before it in its own; nil for none
-	// First and Last number the records of a range, from 1 on (raftlog.PatchRanges). They are 0 for the whole build.
+	// First and Last number the records of a range, from 1 on. They are 0 for the whole build.
 	First, Last int64
 }
 

@@ -112,7 +112,7 @@ var ErrTooManyRows = pgerr.New(pgerr.OutOfMemory, "the statement keeps more rows
 // is given to part, in the middle of an operation, as if a statement had ended there. part may run queries. Its error ends
 // the operation. The keys of many rows wait for sqlite.Conn.StoreKeys.
 func (w *Workspace) Record(bytes int, part func(Changes) error) {
-	log := &rowLog{digest: rowDigestOf(w.store.Version()), room: bytes, omitsLong: true}
+	log := &rowLog{digest: rowHash, room: bytes, omitsLong: true}
 	log.full = func() {
 		if w.failure = part(Changes{Tables: log.tables, Rivals: log.rivals, log: log}); w.failure != nil {
 			w.Conn.FailLater(w.failure)

@@ -21,7 +21,7 @@ type rowDigest struct {
 }
 
 var (
-	// rowHash is that of raftlog.RowHashes. It costs a tenth of the other for a long value, which it does not copy.
+	// rowHash is that of format 7. It costs a tenth of the other for a long value, which it does not copy.
 	rowHash = &rowDigest{raftlog.RowXXH3, appendShortened, xxh3.Hash}
 	// rowSHA is that of earlier formats, and of the changes that a prepared transaction keeps.
 	rowSHA = &rowDigest{raftlog.RowSHA, raftlog.AppendValue, func(encoded []byte) uint64 {
@@ -29,14 +29,6 @@ var (
 		return binary.LittleEndian.Uint64(sum[:])
 	}}
 )
-
-// rowDigestOf returns the one that the entries of a format have.
-func rowDigestOf(format raftlog.Version) *rowDigest {
-	if format.Has(raftlog.RowHashes) {
-		return rowHash
-	}
-	return rowSHA
-}
 
 // appendShortened is raftlog.AppendValue, but a long value is represented by its hash.
 func appendShortened(dst []byte, v types.Value) []byte {

@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 	"polyreme/sqlfsm/replay"
 	"polyreme/txn/script"
 )
@@ -155,7 +154,6 @@ func (c *Client) ValueEnv(cat *catalog.Catalog) *types.Env {
 	f.state = c.settings
 	f.env = c.settings.Env
 	f.env.TransactionTime = c.transactionTime()
-	f.env.OldInput = func() bool { return !c.node.Store.Version().Has(raftlog.LaterDialect) }
 	facts.Serve(&f.env)
 	return &f.env
 }

@@ -40,7 +40,7 @@ type hotRows struct {
 
 // handsOver tells whether the transaction may offer and inherit rows.
 func (t *Transaction) handsOver() bool {
-	return !t.oneSnapshot() && !t.yields && !t.changesSchema() && len(t.script.Steps) <= handOverStepsMax && t.node.Store.Version().Has(raftlog.HandOver)
+	return !t.oneSnapshot() && !t.yields && !t.changesSchema() && len(t.script.Steps) <= handOverStepsMax
 }
 
 // showsNoValues tells whether a write finds its rows by their keys, and tells its client only their number.

@@ -146,21 +146,14 @@ func (r *trial) sendKeys(ctx context.Context) error {
 
 // load sends the keys of a build.
 func (r *trial) load(ctx context.Context, b *build) error {
-	begin, asRecords := b.Build.Begin(b.shape), r.tx.node.Store.Version().Has(raftlog.IndexRecords)
-	if !asRecords {
-		begin = b.Build.BeginKeys(b.shape)
-	}
-	if err := r.sender.Begin(ctx, begin, b.keys.Bytes); err != nil {
+	if err := r.sender.Begin(ctx, b.Build.Begin(b.shape), b.keys.Bytes); err != nil {
 		return err
 	}
 	var done int64
 	return b.keys.Each(func(list bulk.List) error {
 		r.report(b, Loading, done)
-		if done += int64(list.Records); asRecords {
-			return r.sender.Append(ctx, b.Build, list.Tree, list.Bytes)
-		}
-		_, err := r.sender.Piece(ctx, b.Build.AppendKeys(list.Bytes, list.Records))
-		return err
+		done += int64(list.Records)
+		return r.sender.Append(ctx, b.Build, list.Tree, list.Bytes)
 	})
 }
 

@@ -140,9 +140,6 @@ func (l *locker) Lock(b *exec.Batch) error {
 // may have to write all changes so far again, so a statement that others keep overtaking would never end.
 const rangeAdvancesMax = 4
 
-// locksRanges tells whether the leader knows locks of ranges.
-func (t *Transaction) locksRanges() bool { return t.node.Store.Version().Has(raftlog.RowRanges) }
-
 // ErrRedefined ends a query that has waited for a row, and finds that its table has been dropped or altered meanwhile. That can only happen
 // after a fault has taken the lock of the table.
 var ErrRedefined = errSchemaConflict()
@@ -329,7 +326,7 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 		if r.Items = rowlocks.ItemsOf(rows[:n]); rows[0].Wait == ast.LockWaitError {
 			r.Wait = locks.Fail
 		} else {
-			r.Items = rowlocks.Condensed(t.locks, k.locked, r.Items, t.locksRanges() && k.advances < rangeAdvancesMax)
+			r.Items = rowlocks.Condensed(t.locks, k.locked, r.Items, k.advances < rangeAdvancesMax)
 		}
 		r.Inherits = k.portal.byKey != nil && k.portal.byKey.heir && len(k.asked) == 1 && r.Items[0].Key.Scope == locks.OneRow && r.Items[0].Mode == locks.ForNoKeyUpdate
 		unsure := k.portal.byKey != nil && !k.portal.byKey.asked

@@ -286,5 +286,5 @@ func (t *Transaction) private(table uint32) bool {
 
 // scope returns what package rowlocks needs to know of a statement in the current workspace.
 func (t *Transaction) scope(p *plans.Plan) rowlocks.Scope {
-	return rowlocks.Scope{Workspace: t.space.Workspace, Holder: t.locks, Plan: p, Format: t.node.Store.Version(), Private: t.private}
+	return rowlocks.Scope{Workspace: t.space.Workspace, Holder: t.locks, Plan: p, Private: t.private}
 }

@@ -87,9 +87,6 @@ func (t *Transaction) addOrigin(e *raftlog.Entry, statement int) error {
 
 // CurrentSnapshot is pg_current_snapshot(): that of the state which the running query reads.
 func (c *Client) CurrentSnapshot() (none types.Value, err error) {
-	if !c.node.Store.Version().Has(raftlog.Slots) {
-		return none, pgerr.Unsupported("pg_current_snapshot() is not supported during an upgrade").WithHint("Finish the upgrade of all nodes first.")
-	}
 	var s sqlfsm.XactSnapshot
 	switch q := c.stepping; {
 	case q != nil && q.Conn().InSnapshot():

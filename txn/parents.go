@@ -61,7 +61,7 @@ func (t *Transaction) lockParents(ctx context.Context, constraint uint32, keys [
 			return t.workspaceFailed(ctx, err)
 		}
 		before := len(t.locks.Items())
-		_, err = t.lockRows(ctx, locks.Request{Items: rowlocks.Condensed(t.locks, *locked, items, t.locksRanges())})
+		_, err = t.lockRows(ctx, locks.Request{Items: rowlocks.Condensed(t.locks, *locked, items, true)})
 		if *locked += len(t.locks.Items()) - before; err != nil {
 			return err
 		}

@@ -11,29 +11,31 @@ import (
 	"polyreme/raftlog"
 )
 
-// A rollingRelease is one whose clusters can be upgraded node by node.
-type rollingRelease struct {
+// An archivingRelease is one that writes archives.
+type archivingRelease struct {
 	version, commit string
 	// takesBareRetention is set if the release stores a retention without a unit, which is seconds and may be meant as days.
 	takesBareRetention bool
+	// allAtOnce is set if all nodes of the release have to be stopped for the upgrade.
+	allAtOnce bool
 }
 
-var rollingReleases = []rollingRelease{
-	{version: "0.2.0", commit: "ac4a97279785a803daeabd6db466edece3e52b01", takesBareRetention: true},
+var archivingReleases = []archivingRelease{
+	{version: "0.2.0", commit: "ac4a97279785a803daeabd6db466edece3e52b01", takesBareRetention: true, allAtOnce: true},
 	{version: "0.3.0", commit: "3d63f76df1b6c29c81de7815948159f2490282ad"},
 }
 
 // TestArchivesThroughUpgrades has the binary of a release write a manual backup and a continuous archive. Both are
-// restored. Then the cluster is upgraded node by node, and goes on with its archive without a gap, and
+// restored. Then the cluster is upgraded, and goes on with its archive without a gap, and
 // does not let it expire by a retention that lacks its unit.
 func TestArchivesThroughUpgrades(t *testing.T) {
 	t.Parallel()
-	for _, r := range rollingReleases {
+	for _, r := range archivingReleases {
 		t.Run(r.version, r.archiveThroughUpgrade)
 	}
 }
 
-func (r rollingRelease) archiveThroughUpgrade(t *testing.T) {
+func (r archivingRelease) archiveThroughUpgrade(t *testing.T) {
 	t.Parallel()
 	p, release, dir := program{t: t}, harness.ReleaseBinary(t, r.commit), t.TempDir()
 	continuous, manual := filepath.Join(dir, "continuous"), filepath.Join(dir, "manual")
@@ -65,10 +67,22 @@ func (r rollingRelease) archiveThroughUpgrade(t *testing.T) {
 		back.Kill()
 	}
 
+	upgrade := func(nodes ...*harness.Node) {
+		for _, n := range nodes {
+			n.Stop()
+		}
+		for _, n := range nodes {
+			n.Program = ""
+			n.Start()
+		}
+	}
+	if r.allAtOnce {
+		upgrade(c.Nodes...)
+	}
 	for i, n := range c.Nodes {
-		n.Stop()
-		n.Program = ""
-		n.Start()
+		if !r.allAtOnce {
+			upgrade(n)
+		}
 		n.WaitReady()
 		in(t, n, "shop", fmt.Sprintf("INSERT INTO t VALUES (%d)", 3+i))
 		p.await(n)

@@ -29,7 +29,6 @@ func largeChangesAmong(t *testing.T, r release) {
 			"CREATE INDEX ON t (n DESC, id)",
 			"CREATE UNIQUE INDEX CONCURRENTLY ON t (left(word, 32), nullif(id % 2, 0))",
 			"UPDATE t SET n = 1 WHERE id % 10 = 0",
-			// Format 6 stages these rows.
 			"CREATE TABLE wide (word text); CREATE TABLE after (n int)",
 			"BEGIN; INSERT INTO wide VALUES (repeat('x', 300000)); INSERT INTO after VALUES (1); PREPARE TRANSACTION 'p'",
 			"COMMIT PREPARED 'p'",
@@ -47,9 +46,6 @@ func largeChangesAmong(t *testing.T, r release) {
 	harness.CompareFiles(t, c.Nodes)
 	logged := kindsInLog(t, c.Nodes[2])
 	kinds := []raftlog.OpKind{raftlog.OpFillTree, raftlog.OpAdoptTrees}
-	if r.format == raftlog.Version6 {
-		kinds = []raftlog.OpKind{raftlog.OpStageExec, raftlog.OpFillPatch, raftlog.OpFillIndex, raftlog.OpAdoptTrees}
-	}
 	for _, kind := range kinds {
 		if logged[kind] == 0 {
 			t.Errorf("no entry had to %s", kind)

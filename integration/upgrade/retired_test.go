@@ -1,6 +1,7 @@
 package upgrade
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -8,18 +9,21 @@ import (
 	"polyreme/raftlog"
 )
 
-// TestNodesAmongFormat5: nodes of this release do not work beside one of format 5, and say how to upgrade. A majority of them
+// TestNodesAmongRetiredReleases: nodes of this release do not work beside one of format 5 or 6, and say how to upgrade. A majority of them
 // serves clients in the format of the last release, so that the way over that release stays open.
-func TestNodesAmongFormat5(t *testing.T) {
-	t.Parallel()
-	old := releaseOf(raftlog.Version5).binary(t)
+func TestNodesAmongRetiredReleases(t *testing.T) {
+	forReleases(t, []release{releaseOf(raftlog.Version5), releaseOf(raftlog.Version6)}, nodesAmongRetired)
+}
+
+func nodesAmongRetired(t *testing.T, r release) {
+	old := r.binary(t)
 	c := harness.StartProgram(t, old, 3)
 	n1, n2, n3 := c.Nodes[0], c.Nodes[1], c.Nodes[2]
 	n1.MustQuery(smallDatabase)
 	n3.WaitReady()
-	const advice = `WARN.*upgrade all nodes at once.*format 5.*node by node to release 0\.2\.0`
+	advice := fmt.Sprintf(`format %d.*node by node to release .*0\.3\.1`, r.format)
 	switchTo(n3, current(t))
-	waitLogged(t, n3, advice)
+	waitLogged(t, n3, "WARN.*upgrade all nodes at once.*"+advice)
 	if _, err := n3.Query("SELECT 1"); err == nil || !strings.Contains(err.Error(), "57P03") {
 		t.Errorf("a client gets %v, want 57P03", err)
 	}
@@ -29,7 +33,7 @@ func TestNodesAmongFormat5(t *testing.T) {
 	late := harness.NewNode(t, "late")
 	late.Program, late.Join = current(t), n1.Peer
 	late.Start()
-	waitLogged(t, late, `format 5.*node by node to release 0\.2\.0`)
+	waitLogged(t, late, advice)
 	late.Kill()
 
 	switchTo(n3, current(t))

@@ -131,8 +131,8 @@ func TestFailedUpgrade(t *testing.T) {
 		switch {
 		case r.rolls():
 			n.MustQuery("UPDATE app.t SET i = 7") // it goes on in the older format
-		case r.format == raftlog.Version5:
-			waitNotReady(t, n, "still has the format of release 0.1.0")
+		case r.format > raftlog.Version1:
+			waitNotReady(t, n, "still has the format of a release before 0.3.0")
 		case n.WaitExit() == 0:
 			t.Error("the node ends as if nothing were wrong")
 		}

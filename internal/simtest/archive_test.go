@@ -647,7 +647,7 @@ func TestBackupBeforeAnUpgrade(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newArchived(t, dir, 2)
 		defer a.close()
-		a.members[0].knows = raftlog.LastReleased
+		a.members[0].knows, a.members[1].knows = raftlog.LastReleased, raftlog.LastReleased+1
 		a.start(a.members[0])
 		time.Sleep(calm) // it applies the first entry as its release did, so the other has to get that by a snapshot
 		a.repair()

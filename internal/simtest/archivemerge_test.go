@@ -6,11 +6,9 @@ import (
 	"regexp"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"polyreme/archive"
-	"polyreme/raftlog"
 )
 
 var mergedName = regexp.MustCompile(`-\d{20}$`)
@@ -51,30 +49,5 @@ func TestArchiveMergesItsLog(t *testing.T) {
 			a.do(os.WriteFile(path, whole, 0o600))
 			a.recovers(rows)
 		}
-	})
-}
-
-// TestArchiveIsMergedAfterAnUpgrade: no segment goes while the cluster has the format of the last release.
-func TestArchiveIsMergedAfterAnUpgrade(t *testing.T) {
-	dir := t.TempDir()
-	synctest.Test(t, func(t *testing.T) {
-		a := newArchived(t, dir, 1)
-		defer a.close()
-		m := a.members[0]
-		m.knows = raftlog.LastReleased
-		a.begin("_retention='4min'")
-		a.insert(1, 12, 5*time.Second)
-		before := a.objects("log")
-		if merged := a.merged(); len(merged) > 0 {
-			t.Fatalf("%v are merged before the upgrade", merged)
-		}
-		a.burn(m)
-		m.knows = 0
-		a.repair()
-		time.Sleep(30 * time.Second)
-		if after := a.objects("log"); len(a.merged()) == 0 || len(after) >= len(before) {
-			t.Errorf("the log was %v, and is %v", before, after)
-		}
-		a.recovers(12)
 	})
 }

@@ -27,6 +27,7 @@ INSERT INTO %[1]s VALUES (1, 2), (2, 1); DROP TABLE %[1]s`
 // write. The newer version is in force when the last one has it, and not before; a node of the older
 // release can neither go on with its data then nor join.
 func TestUpgrade(t *testing.T) {
+	const next = raftlog.LastReleased + 1 // Until that format has a feature, it differs only by its number.
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, dir, nodes)
@@ -69,7 +70,7 @@ func TestUpgrade(t *testing.T) {
 			time.Sleep(3 * time.Second)
 			inForce(raftlog.LastReleased)
 			c.crash(m)
-			m.knows = 0
+			m.knows = next
 			before := written.Load()
 			time.Sleep(5 * time.Second)
 			c.start(m)
@@ -78,7 +79,7 @@ func TestUpgrade(t *testing.T) {
 				t.Errorf("nothing was written while %s was upgraded", m.name)
 			}
 		}
-		inForce(raftlog.Newest)
+		inForce(next)
 		before := written.Load()
 		time.Sleep(3 * time.Second)
 		if written.Load() == before {

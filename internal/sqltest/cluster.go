@@ -2,7 +2,6 @@ package sqltest
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,7 +18,6 @@ import (
 	"polyreme/internal/memnet"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgwire"
-	"polyreme/raftlog"
 	"polyreme/service/database"
 	"polyreme/session"
 	"polyreme/session/login"
@@ -61,8 +59,6 @@ type Node struct {
 
 // Options say how a cluster differs from the usual one.
 type Options struct {
-	// Version is the version of the log beyond which the cluster has not been upgraded. 0 is the newest.
-	Version raftlog.Version
 	// Cramped gives statements and transactions so little memory that they take the ways for large data at about ten rows.
 	Cramped bool
 	// Unchecked leaves out the comparison at each COMMIT (package commitcheck), which reads all rows of the written tables.
@@ -78,12 +74,6 @@ type Options struct {
 func Start(t testing.TB, n int) *Cluster {
 	t.Helper()
 	return StartWith(t, n, Options{})
-}
-
-// StartAt is Start for a cluster that has not been upgraded beyond a version of the log.
-func StartAt(t testing.TB, n int, version raftlog.Version) *Cluster {
-	t.Helper()
-	return StartWith(t, n, Options{Version: version})
 }
 
 // StartWith is Start with options.
@@ -107,7 +97,7 @@ func startIn(t testing.TB, dirs []string, options Options) *Cluster {
 		}
 		c.Nodes = append(c.Nodes, node)
 	}
-	if err := c.log.begin(c.Nodes, cmp.Or(options.Version, raftlog.Newest)); err != nil {
+	if err := c.log.begin(c.Nodes); err != nil {
 		t.Fatal(err)
 	}
 	for _, node := range c.Nodes {

@@ -45,7 +45,7 @@ type proposer struct {
 }
 
 // begin puts a version in force.
-func (l *log) begin(nodes []*Node, version raftlog.Version) error {
+func (l *log) begin(nodes []*Node) error {
 	l.nodes = nodes
 	nodes[0].Store.SetGate(func(of raftlog.Footprint, _ raftlog.Term) error {
 		l.heard.Note(of)
@@ -53,7 +53,7 @@ func (l *log) begin(nodes []*Node, version raftlog.Version) error {
 	})
 	l.index = uint64(nodes[0].Store.AppliedIndex())
 	if _, err := l.append(&raftlog.Entry{Operations: []raftlog.Operation{{
-		Kind: raftlog.OpRaiseVersion, Params: []types.Value{types.IntValue(int64(version))},
+		Kind: raftlog.OpRaiseVersion, Params: []types.Value{types.IntValue(int64(raftlog.Newest))},
 	}}}); err != nil {
 		return err
 	}

@@ -7,7 +7,6 @@ import (
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // registerBRIN implements the upkeep of BRIN and GIN indexes. A write enters its row at once, so these have no summaries and no pending
@@ -25,7 +24,6 @@ func registerBRIN(r *registry) {
 	r.scalar("gin_clean_pending_list", func(e *Env, a []types.Value) (types.Value, error) {
 		return types.IntValue(0), e.checkMethod(a[0], "gin")
 	})
-	r.since(raftlog.MoreFunctions, "brin_summarize_range", "gin_clean_pending_list")
 }
 
 func checkBlock(number types.Value, last int64) error {

@@ -55,16 +55,10 @@ type Function struct {
 	Later bool
 
 	scalar Scalar
-	since  *raftlog.Feature // that has brought it, if the last release lacks it
 }
 
 // Implemented tells whether a call of f can be emitted.
 func (f *Function) Implemented() bool { return f.SQL != "" }
-
-// AwaitsUpgrade tells whether some nodes may lack f while a format is in force. No call of it may reach the log or the catalog then.
-func (f *Function) AwaitsUpgrade(format raftlog.Version) bool {
-	return format.Writable() && (f.since != nil && !format.Has(*f.since) || f.Later && !format.Has(raftlog.LaterDialect))
-}
 
 // Signature returns name(type, type), as PostgreSQL's messages write it.
 func (f *Function) Signature() string {

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"polyreme/pgsql/types"
-	"polyreme/raftlog"
 )
 
 // registerHashes implements PostgreSQL's hash functions, which clients call in advisory
@@ -33,7 +32,6 @@ func registerHashes(r *registry) {
 				args += ",$2"
 			}
 			r.typed(keyOf(f), args, hashParts)
-			r.since(raftlog.MoreHashes, keyOf(f))
 		}
 	}
 }

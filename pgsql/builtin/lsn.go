@@ -7,7 +7,6 @@ import (
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // registerLSN implements the arithmetic of pg_lsn.
@@ -32,7 +31,6 @@ func registerLSN(r *registry) {
 	r.set("pg_walfile_name_offset", "$1", []string{"file_name", "file_offset"}, func(_ *Env, a []types.Value) (Rows, error) {
 		return &singleRow{[]types.Value{walFileOf(a[0]), types.IntValue(int64(types.LSNOf(a[0]) % walSegmentBytes))}}, nil
 	})
-	r.since(raftlog.MoreFunctions, "pg_walfile_name", "pg_walfile_name_offset")
 	r.scalar("numeric_pg_lsn", func(_ *Env, a []types.Value) (types.Value, error) {
 		return moveLSN(types.LSNValue(0), types.NumericOf(a[0]), "convert NaN to")
 	})

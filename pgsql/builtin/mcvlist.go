@@ -5,7 +5,6 @@ import (
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // MCVItem is a common combination of values. A pg_mcv_list is a list of these in JSON, so the names of the fields are part of the format.
@@ -39,5 +38,4 @@ func registerMCVList(r *registry) {
 		}
 		return rows, nil
 	})
-	r.since(raftlog.MoreFunctions, source)
 }

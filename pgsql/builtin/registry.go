@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/syscat"
 	"polyreme/pgsql/types"
-	"polyreme/raftlog"
 )
 
 // Scalar is a Go implementation of a function. The arguments are in storage
@@ -93,7 +92,6 @@ type implementation struct {
 	columns   []string
 	session   bool // served by Caller
 	effects   effect.Set
-	since     *raftlog.Feature
 	used      bool
 }
 
@@ -123,13 +121,6 @@ func (r *registry) add(key string, i *implementation) {
 func (r *registry) does(effects effect.Set, keys ...string) {
 	for _, k := range keys {
 		r.byKey[k].effects |= effects
-	}
-}
-
-// since says that the nodes of the last release lack some implemented keys.
-func (r *registry) since(feature raftlog.Feature, keys ...string) {
-	for _, k := range keys {
-		r.byKey[k].since = &feature
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // registerStates implements the functions that PostgreSQL's sums and averages are made of, and that aggregates of
@@ -43,7 +42,6 @@ func registerStates(r *registry) {
 	})
 	r.scalar("float8_combine", combining("float8_combine", 1))
 	r.scalar("float8_regr_combine", combining("float8_regr_combine", 2))
-	r.since(raftlog.MoreFunctions, "float8_combine", "float8_regr_combine")
 	r.scalar("float8_avg", func(_ *Env, a []types.Value) (types.Value, error) {
 		s, err := stateOf(a[0], 3, "float8_avg: expected 3-element float8 array")
 		if err != nil || s[0].Float8() == 0 {

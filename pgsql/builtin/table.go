@@ -210,7 +210,7 @@ func (t *Table) implement(f *Function, key string, impl *implementation) {
 	first := !impl.used
 	impl.used = true
 	name := sqliteName(key)
-	f.Effects, f.since = impl.effects, impl.since
+	f.Effects = impl.effects
 	if impl.scalar == nil && impl.aggregate == nil && impl.set == nil {
 		f.SQL = impl.template
 		return

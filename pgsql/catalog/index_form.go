@@ -1,7 +1,7 @@
 package catalog
 
 // IndexForms is the modulus by which pg_class.relpages of an index holds two things. The remainder says how the index is stored.
-// The multiple of IndexForms is its size at the last ANALYZE, which only sets it with raftlog.IndexPages.
+// The multiple of IndexForms is its size at the last ANALYZE.
 const IndexForms = 16
 
 // The forms besides the plain ones, which are 1, and 0 for a partitioned index.

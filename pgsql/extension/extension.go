@@ -15,7 +15,6 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/syscat"
 	"polyreme/pgsql/types"
-	"polyreme/raftlog"
 )
 
 // Extension is all that the program has of one. Only Name is required, and either Rows or Scripts.
@@ -29,8 +28,6 @@ type Extension struct {
 	Routines map[string]Routine
 	// WorksInBackground tells that the cluster acts on its tables without a client, which a restore must switch off.
 	WorksInBackground bool
-	// Since is the feature that has brought the extension, if the last release lacks it. It cannot be installed before that is in force.
-	Since *raftlog.Feature
 	// Types implements types among the rows, with their casts.
 	Types map[types.OID]types.Definition
 	// Functions implements functions and aggregates among the rows, and so the operators over them. The others answer 0A000.

@@ -13,7 +13,6 @@ import (
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // bindBody gives a function the body that a statement has written with RETURN or BEGIN ATOMIC, and the bindings of its names. cat has the
@@ -60,14 +59,14 @@ func (a planner) bindBody(s *ast.CreateFunctionStmt, f *catalog.Function, cat *c
 
 // BindStoredBody gives bindings to a body that an earlier release has stored without any. They record what a call would take its names to
 // mean now, so no result changes, and the text stays as it is. After an error the edit is unchanged.
-func BindStoredBody(edit *catalog.Edit, f *catalog.Function, format raftlog.Version) error {
+func BindStoredBody(edit *catalog.Edit, f *catalog.Function) error {
 	body, err := parse.Parse(f.Body)
 	if err != nil {
 		return err
 	}
 	b := bodyCheck{f: f, catalog: edit.Base()}
 	binder, whole, err := b.bind(body, f.Body, lookup.Options{
-		Catalog: b.catalog, SearchPath: lookup.CatalogPath, ParamTypes: f.Args, Defines: true, Format: format, Body: f,
+		Catalog: b.catalog, SearchPath: lookup.CatalogPath, ParamTypes: f.Args, Defines: true, Body: f,
 	})
 	if err != nil {
 		return err

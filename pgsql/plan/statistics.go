@@ -9,14 +9,13 @@ import (
 	queryplanner "polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
-	"polyreme/raftlog"
 )
 
 // RowFormula plans an expression that the catalog has over the columns of a table. Each column is the parameter with its number. The formula
 // is nil where the expression needs more than these values: a session, a table, or a function that is volatile.
 func RowFormula(cat *catalog.Catalog, table *catalog.Relation, text string) (_ *expr.Formula, result types.OID, err error) {
 	defer lookup.Recover(&err)
-	a := newPlanner("", lookup.Options{Catalog: cat, Format: raftlog.Newest}, analyze.CatalogText)
+	a := newPlanner("", lookup.Options{Catalog: cat}, analyze.CatalogText)
 	x := tree.Rewrite(a.analyzer.CatalogExpr(a.analyzer.RelationScope(table), text), func(y tree.Expr) tree.Expr {
 		if v, ok := y.(*tree.Var); ok {
 			return &tree.Param{Base: tree.Typed(v.Type(), v.Mod(), -1), Num: int(v.Entry.Columns[v.Col].Num)}

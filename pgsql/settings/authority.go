@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"polyreme/pgsql/auth/hba"
 	"polyreme/pgwire/pgerr"
@@ -106,15 +105,6 @@ func ForCluster(name, value string) (string, error) {
 		value, _ = s.Get(name)
 	}
 	return value, err
-}
-
-// NeedsAllNodes tells whether a value of ALTER SYSTEM is one that nodes of release 0.2.0 would misread or ignore.
-func NeedsAllNodes(name, value string) bool {
-	if name == HBA {
-		rules, _ := hba.Parse(value)
-		return slices.ContainsFunc(rules, hba.Rule.AsksProvider)
-	}
-	return slices.Contains([]string{Revoked, ArchiveKeepMonthly, ArchiveKeepYearly, ArchiveCopy}, name) || strings.HasPrefix(name, "pgaudit.")
 }
 
 func ofAuthority(hidden []string) []*Parameter {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"polyreme/archive"
-	"polyreme/raftlog"
 )
 
 const (
@@ -21,24 +20,21 @@ func mergeSpan(p policy) time.Duration {
 }
 
 // merge keeps the number of segments small until ctx ends. A failure costs no moment that can be restored, so it is only logged.
-// A node of the last release takes a segment that goes for damage, so nothing is merged while such a node may be a member.
 func (w *worker) merge(ctx context.Context, a *archive.Archive) {
 	merger, failing := a.NewMerger(), false
 	for ctx.Err() == nil {
 		span := mergeSpan(w.node.policy(ctx))
-		if w.node.config.Machine.Version().Has(raftlog.MergedArchiveLog) {
-			damaged, err := merger.Pass(ctx, span)
-			if ctx.Err() != nil {
-				return
-			}
-			if w.suspect(damaged); err != nil {
-				w.node.failures.Add(1)
-			}
-			if err != nil && !failing {
-				w.node.config.Logger.Warn("the log in the archive is not merged: it is tried again", "err", err)
-			}
-			failing = err != nil
+		damaged, err := merger.Pass(ctx, span)
+		if ctx.Err() != nil {
+			return
 		}
+		if w.suspect(damaged); err != nil {
+			w.node.failures.Add(1)
+		}
+		if err != nil && !failing {
+			w.node.config.Logger.Warn("the log in the archive is not merged: it is tried again", "err", err)
+		}
+		failing = err != nil
 		sleep(ctx, span/passesPerSpan)
 	}
 }

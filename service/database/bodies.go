@@ -33,7 +33,7 @@ func newBodyBinder(d *Database) *bodyBinder {
 // bind sends at most one entry. It is to be called again and again.
 func (b *bodyBinder) bind(ctx context.Context, cat *catalog.Catalog) {
 	d := b.database
-	if b.done == cat.Version || !d.Store.Version().Has(raftlog.BoundBodies) {
+	if b.done == cat.Version {
 		return
 	}
 	edit, names := b.plan(cat)
@@ -60,7 +60,7 @@ func (b *bodyBinder) plan(cat *catalog.Catalog) (edit *catalog.Edit, names []str
 			continue
 		}
 		name := catalog.QualifiedName(f.Schema, f.Name)
-		if err := plan.BindStoredBody(edit, f, b.database.Store.Version()); err != nil {
+		if err := plan.BindStoredBody(edit, f); err != nil {
 			b.refused[f.OID] = f.Version
 			b.database.Logger.Warn("the names in a function's body cannot be bound: run its CREATE OR REPLACE again",
 				"database", cat.Current().Name, "function", name, "err", err)

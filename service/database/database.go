@@ -77,8 +77,7 @@ func start(c *Registry, f *databases.File) *Database {
 			return sequence.Set(ctx, log, time.Now(), of, value, called, limit)
 		},
 		Moves: f.SequenceMoves, Logged: f.LastDrawn, Now: time.Now, Definition: d.Catalogs.Sequence,
-		LeaderGives: func() bool { return f.Version().Has(raftlog.OrderedSequences) },
-		Leads:       c.Cluster.IsLeader, CallLeader: log.askForValues, CatchUp: log.catchUpByLease,
+		Leads: c.Cluster.IsLeader, CallLeader: log.askForValues, CatchUp: log.catchUpByLease,
 	})
 	d.Open, d.stop = context.WithCancel(context.Background())
 	d.Listeners.Relay(c.Cluster.PushCommit)

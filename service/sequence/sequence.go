@@ -38,9 +38,7 @@ type Config struct {
 	// Definition returns that of a sequence, nil where it is not known.
 	Definition func(oid uint32) *catalog.Sequence
 
-	// LeaderGives tells whether all nodes know raftlog.OrderedSequences.
-	LeaderGives func() bool
-	Leads       func() bool
+	Leads func() bool
 	// CallLeader sends a message to the Serve of the leader's Source.
 	CallLeader func(ctx context.Context, payload []byte) ([]byte, error)
 	// CatchUp waits until this node has applied all that was acknowledged before the call.
@@ -331,7 +329,7 @@ func (s *Source) Spare(ctx context.Context, wanted func(oid uint32) bool) []raft
 // ordered sequence.
 func (s *Source) All(ctx context.Context) []raftlog.Operation {
 	all := s.yield(true, func(uint32, *reserve) bool { return true })
-	if s.config.LeaderGives() && !s.config.Leads() {
+	if !s.config.Leads() {
 		all = append(all, s.yieldAtLeader(ctx, nil)...)
 	}
 	return operations(all)

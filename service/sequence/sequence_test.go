@@ -36,13 +36,12 @@ func newDrawing() *drawing {
 			}
 			return values, nil
 		},
-		Moves:       func() uint64 { return d.moved },
-		Logged:      func(uint32) (int64, bool) { return d.value, true },
-		LeaderGives: func() bool { return true },
-		Leads:       func() bool { return true },
-		CatchUp:     func(context.Context) error { return nil },
-		Now:         func() time.Time { return d.clock },
-		Definition:  func(uint32) *catalog.Sequence { return &d.def },
+		Moves:      func() uint64 { return d.moved },
+		Logged:     func(uint32) (int64, bool) { return d.value, true },
+		Leads:      func() bool { return true },
+		CatchUp:    func(context.Context) error { return nil },
+		Now:        func() time.Time { return d.clock },
+		Definition: func(uint32) *catalog.Sequence { return &d.def },
 	})
 	return d
 }

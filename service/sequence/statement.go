@@ -56,7 +56,7 @@ func (s *Source) Next(ctx context.Context, st *Statement, oid uint32, limit time
 // isOrdered tells whether the values of a sequence have to ascend across the nodes.
 func (s *Source) isOrdered(oid uint32) bool {
 	def := s.config.Definition(oid)
-	return (def == nil || def.Cache <= 1) && s.config.LeaderGives()
+	return def == nil || def.Cache <= 1
 }
 
 // more gets the next values of a run. A node that cannot ask the leader reserves them through the log, which keeps the order as well.

@@ -30,7 +30,7 @@ func AnalyzeLocal(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relati
 	}); err != nil {
 		return nil, err
 	}
-	shown := entryOf([]counted{c}, valueEnv(cat), raftlog.Newest).Operations
+	shown := entryOf([]counted{c}, valueEnv(cat)).Operations
 	return &Local{
 		Table:      &distribution.Table{Rows: float64(c.rows), Columns: c.columns, Read: localReads.Add(1)},
 		Operations: slices.DeleteFunc(shown, func(op raftlog.Operation) bool { return op.Kind == raftlog.OpEstimate }),

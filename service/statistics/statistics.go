@@ -106,7 +106,7 @@ func has(r *catalog.Relation) bool {
 
 func (a Analyzer) count(ctx context.Context, cat *catalog.Catalog, table *catalog.Relation) (c counted, err error) {
 	err = a.read(ctx, cat, func(conn *sqlite.Conn) (err error) {
-		if c, err = countOn(conn, cat, table); err == nil && a.Store.Version().Has(raftlog.MoreFunctions) { // older nodes would not drop them
+		if c, err = countOn(conn, cat, table); err == nil {
 			c.extended, err = extend(conn, cat, table, c.rows)
 		}
 		return err
@@ -208,7 +208,7 @@ const entryBytesMax = 1 << 20
 
 func (a Analyzer) record(ctx context.Context, cat *catalog.Catalog, all []counted) error {
 	for n := len(all); n > 0; n = min(n, len(all)) {
-		e := entryOf(all[:n], valueEnv(cat), a.Store.Version())
+		e := entryOf(all[:n], valueEnv(cat))
 		if n > 1 && len(raftlog.EncodeEntry(e)) > entryBytesMax {
 			n /= 2
 			continue
@@ -232,7 +232,7 @@ var showSize = fmt.Sprintf("UPDATE pg_class SET reltuples = CAST(?2 AS REAL), re
 // relpagesMax leaves room for the form of an index in an int4.
 const relpagesMax = math.MaxInt32 + 1 - catalog.IndexForms
 
-func entryOf(all []counted, env *types.Env, format raftlog.Version) *raftlog.Entry {
+func entryOf(all []counted, env *types.Env) *raftlog.Entry {
 	e := &raftlog.Entry{Rehearsed: true}
 	estimate := raftlog.Operation{Kind: raftlog.OpEstimate}
 	shown := raftlog.Operation{Kind: raftlog.OpExec, SQL: showSize}
@@ -247,9 +247,6 @@ func entryOf(all []counted, env *types.Env, format raftlog.Version) *raftlog.Ent
 		}
 		show(c.table.OID, c.rows+c.below, c.pages)
 		for _, index := range c.indexes {
-			if !format.Has(raftlog.IndexPages) {
-				index.pages = 0
-			}
 			show(index.oid, index.rows, index.pages-index.pages%catalog.IndexForms)
 		}
 		if c.sizesOnly {

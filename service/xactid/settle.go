@@ -61,9 +61,6 @@ func (x *IDs) settle(ctx context.Context, below int64) {
 // leaveRange gives up what is left of the range, and returns the parameters of the OpDrawXacts that says so. The caller holds the token of
 // drawing, so no range that has been drawn so far will be used any more. The ids below a given one have all been drawn.
 func (x *IDs) leaveRange(draws bool, below int64) []types.Value {
-	if !x.config.Store.Version().Has(raftlog.Slots) {
-		return []types.Value{types.TextValue(x.config.Node)}
-	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.end, x.left = x.next, max(x.left, below)

@@ -36,20 +36,6 @@ func AppendRecord(list []byte, rowid int64, values []types.Value) []byte {
 	return list
 }
 
-// RecordValues returns the values of all records of a list that AppendRecord has made. They alias the list.
-func RecordValues(list []byte) (values []types.Value) {
-	for len(list) > 0 {
-		size, n := binary.Uvarint(list)
-		_, m := binary.Varint(list[n:])
-		r, v := recordReader{record: list[n+m:][:size]}, types.Value{}
-		for r.next(&v) {
-			values = append(values, v)
-		}
-		list = list[n+m+int(size):]
-	}
-	return values
-}
-
 // serialType returns the shortest one that has a value.
 func serialType(v *types.Value) uint64 {
 	const float, zero, blob, text = 7, 8, 12, 13

@@ -78,8 +78,5 @@ func TestRecordsOfValues(t *testing.T) {
 		if !bytes.Equal(got, want) {
 			t.Errorf("%d values: a record of %d bytes, want %d", width, len(got), len(want))
 		}
-		if again := RecordValues(slices.Concat(got, got)); !slices.EqualFunc(again, slices.Concat(row, row), types.Value.Identical) {
-			t.Errorf("%d values: two records have %d, or others", width, len(again))
-		}
 	}
 }

@@ -44,44 +44,35 @@ type Overflow struct {
 	Format   raftlog.Version
 	NewBuild func(context.Context) (sqlfsm.Build, error)
 
-	builds  []sqlfsm.Build
-	changes *Changes     // of the last build
+	changes *Changes     // nil before the build has begun
 	patch   sqlfsm.Patch // the row changes that have followed each other last
 }
 
 // Add takes an OpChangeRow, and returns the operation that runs it. follows tells that the entry has nothing between the last row change
 // and this one. The operation then runs both, and takes the place of the last one.
 func (o *Overflow) Add(ctx context.Context, op *raftlog.Operation, settings []raftlog.Setting, follows bool) (run raftlog.Operation, err error) {
-	ranges := o.Format.Has(raftlog.PatchRanges)
 	o.Frees = op.Change != nil && op.Change.Action == raftlog.Delete && (o.Frees || o.changes == nil) // as long as all are deletions
-	if o.changes == nil || !follows && !ranges {
+	if o.changes == nil {
 		if err := o.begin(ctx); err != nil {
 			return run, err
 		}
 	}
 	if !follows {
-		o.patch = sqlfsm.Patch{Build: o.builds[len(o.builds)-1], First: o.changes.records + 1}
+		o.patch = sqlfsm.Patch{Build: o.patch.Build, First: o.changes.records + 1}
 	}
 	if !slices.Contains(o.patch.Tables, op.Table) {
 		o.patch.Tables = append(o.patch.Tables, op.Table)
 	}
-	if err = o.changes.Add(op, settings); ranges {
-		o.patch.Last = o.changes.records
-	}
+	err = o.changes.Add(op, settings)
+	o.patch.Last = o.changes.records
 	return o.patch.Apply(), err
 }
 
-func (o *Overflow) begin(ctx context.Context) error {
-	if o.changes != nil {
-		if err := o.changes.Flush(); err != nil {
-			return err
-		}
+func (o *Overflow) begin(ctx context.Context) (err error) {
+	if o.patch.Build, err = o.NewBuild(ctx); err != nil {
+		return err
 	}
-	b, err := o.NewBuild(ctx)
-	if err == nil {
-		o.builds = append(o.builds, b)
-		o.changes, err = o.BeginChanges(ctx, b, o.Format, 0)
-	}
+	o.changes, err = o.BeginChanges(ctx, o.patch.Build, o.Format, 0)
 	return err
 }
 
@@ -90,17 +81,16 @@ func (o *Overflow) Finish(e *raftlog.Entry, statement int) error {
 	if o.changes == nil {
 		return nil
 	}
-	if e.ChangesSchema, e.Grows = true, e.Grows || !o.Frees; o.patch.Last != 0 {
-		drop := o.patch.Build.Drop()
-		drop.Statement = statement
-		e.Operations = append(e.Operations, drop)
-	}
+	e.ChangesSchema, e.Grows = true, e.Grows || !o.Frees
+	drop := o.patch.Build.Drop()
+	drop.Statement = statement
+	e.Operations = append(e.Operations, drop)
 	return o.changes.Flush()
 }
 
-// Discard drops the builds of an entry that the log has refused.
+// Discard drops the build of an entry that the log has refused.
 func (o *Overflow) Discard(ctx context.Context) {
-	for _, b := range o.builds {
-		o.Drop(ctx, b)
+	if o.changes != nil {
+		o.Drop(ctx, o.patch.Build)
 	}
 }

@@ -71,28 +71,24 @@ func TestOverflow(t *testing.T) {
 	op := new(raftlog.RowChanges).Operation(raftlog.RowChange{Relation: 5, Action: raftlog.Delete})
 	op.Sets, op.Params = 1, []types.Value{types.IntValue(1), types.IntValue(2)}
 	tables := []string{"t5"}
-	for format, want := range map[raftlog.Version][]sqlfsm.Patch{
-		raftlog.Newest:       {{Build: 1, First: 1, Last: 1}, {Build: 1, First: 1, Last: 2}, {Build: 1, First: 3, Last: 3}},
-		raftlog.LastReleased: {{Build: 1}, {Build: 1}, {Build: 2}},
-	} {
-		log, builds := new(recorder), sqlfsm.Build(0)
-		o := Overflow{Sender: Sender{Log: log, PieceBytes: 1000}, Format: format, NewBuild: func(context.Context) (sqlfsm.Build, error) {
-			builds++
-			return builds, nil
-		}}
-		for i, patch := range want {
-			patch.Tables = tables
-			run, err := o.Add(t.Context(), &op, nil, i == 1)
-			if wanted := patch.Apply(); err != nil || !bytes.Equal(raftlog.AppendOperation(nil, &run), raftlog.AppendOperation(nil, &wanted)) {
-				t.Errorf("format %d, change %d: %+v, %v", format, i, run, err)
-			}
+	want := []sqlfsm.Patch{{Build: 1, First: 1, Last: 1}, {Build: 1, First: 1, Last: 2}, {Build: 1, First: 3, Last: 3}}
+	log, builds := new(recorder), sqlfsm.Build(0)
+	o := Overflow{Sender: Sender{Log: log, PieceBytes: 1000}, Format: raftlog.Newest, NewBuild: func(context.Context) (sqlfsm.Build, error) {
+		builds++
+		return builds, nil
+	}}
+	for i, patch := range want {
+		patch.Tables = tables
+		run, err := o.Add(t.Context(), &op, nil, i == 1)
+		if wanted := patch.Apply(); err != nil || !bytes.Equal(raftlog.AppendOperation(nil, &run), raftlog.AppendOperation(nil, &wanted)) {
+			t.Errorf("change %d: %+v, %v", i, run, err)
 		}
-		var e raftlog.Entry
-		if err := o.Finish(&e, 0); err != nil || !e.ChangesSchema || (len(e.Operations) == 1) != format.Has(raftlog.PatchRanges) {
-			t.Errorf("format %d: the entry is %+v: %v", format, e, err)
-		}
-		if grows := func(e *raftlog.Entry) bool { return e.Grows }; len(log.entries) != 2*int(builds) || slices.ContainsFunc(log.entries, grows) {
-			t.Errorf("format %d: %d builds have taken %d entries, or deletions count as more data", format, builds, len(log.entries))
-		}
+	}
+	var e raftlog.Entry
+	if err := o.Finish(&e, 0); err != nil || !e.ChangesSchema || len(e.Operations) != 1 {
+		t.Errorf("the entry is %+v: %v", e, err)
+	}
+	if grows := func(e *raftlog.Entry) bool { return e.Grows }; len(log.entries) != 2*int(builds) || slices.ContainsFunc(log.entries, grows) {
+		t.Errorf("%d builds have taken %d entries, or deletions count as more data", builds, len(log.entries))
 	}
 }

@@ -62,9 +62,9 @@ func (f *fixture) workspace() *sqlfsm.Workspace {
 func (f *fixture) scope(sql string) rowlocks.Scope {
 	raws, err := parse.Parse(sql)
 	f.must(err)
-	st, err := plan.Plan(raws[0], sql, plan.Options{Catalog: f.cat, SearchPath: []string{"public"}, Role: catalog.BootstrapUserOID, Format: raftlog.Newest})
+	st, err := plan.Plan(raws[0], sql, plan.Options{Catalog: f.cat, SearchPath: []string{"public"}, Role: catalog.BootstrapUserOID})
 	f.must(err)
-	return rowlocks.Scope{Workspace: f.workspace(), Plan: plans.New(st, raws[0], sql, f.cat), Format: raftlog.Newest, Private: func(uint32) bool { return false }}
+	return rowlocks.Scope{Workspace: f.workspace(), Plan: plans.New(st, raws[0], sql, f.cat), Private: func(uint32) bool { return false }}
 }
 
 var tableName = regexp.MustCompile(`@\w+`)

@@ -217,9 +217,9 @@ func (s Scope) hash(ix *catalog.Index, values []types.Value) int64 {
 			v = types.TextBytes(bytes.ToLower(v.Bytes))
 		case collation == types.NumericCollation && bytes.IndexByte(v.Bytes, '.') >= 0:
 			v = types.TextBytes(bytes.TrimSuffix(bytes.TrimRight(v.Bytes, "0"), []byte(".")))
-		case v.Kind == types.Float && v.Float64() == 0 && s.Format.Has(raftlog.EqualKeyLocks):
+		case v.Kind == types.Float && v.Float64() == 0:
 			v = types.FloatValue(0) // also for -0
-		case collation != "" && collation != types.NumericCollation && len(v.Bytes) > 0 && s.Format.Has(raftlog.EqualKeyLocks):
+		case collation != "" && collation != types.NumericCollation && len(v.Bytes) > 0:
 			v = equalKey(key.Type, v)
 		}
 		encoded = raftlog.AppendValue(encoded, v)

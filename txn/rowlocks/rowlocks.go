@@ -10,7 +10,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/plans"
@@ -21,7 +20,6 @@ type Scope struct {
 	Workspace *sqlfsm.Workspace
 	Holder    *locks.Holder // nil in a workspace where others' rows may have the transaction's new keys
 	Plan      *plans.Plan
-	Format    raftlog.Version // that is in force
 	// Private tells whether nobody else can change a table, or lock its rows.
 	Private func(table uint32) bool
 }

@@ -20,9 +20,6 @@ var optionsOf = map[string][]string{
 	},
 }
 
-// AsksProvider tells whether another server says who the rule's clients are.
-func (r Rule) AsksProvider() bool { return r.Method == LDAP || r.Method == OAuth }
-
 // Directory is what the options of the method ldap say. https://www.postgresql.org/docs/15/auth-ldap.html
 type Directory struct {
 	Servers       []string // HOST:PORT, to be tried in this order

@@ -7,7 +7,6 @@ import (
 	"polyreme/pgsql/extension"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 //go:embed 18-moddatetime.txt
@@ -15,7 +14,7 @@ var rows string
 
 // Extension is moddatetime.
 var Extension = &extension.Extension{
-	Name: "moddatetime", Rows: rows, Since: new(raftlog.SmallExtensions),
+	Name: "moddatetime", Rows: rows,
 	Triggers: map[string]extension.Trigger{"moddatetime": stamp},
 }
 

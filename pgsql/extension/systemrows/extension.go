@@ -5,11 +5,10 @@ import (
 	_ "embed" // the rows
 
 	"polyreme/pgsql/extension"
-	"polyreme/raftlog"
 )
 
 //go:embed 19-tsm_system_rows.txt
 var rows string
 
 // Extension is tsm_system_rows.
-var Extension = &extension.Extension{Name: "tsm_system_rows", Rows: rows, Since: new(raftlog.SmallExtensions), CountsRows: []string{"system_rows"}}
+var Extension = &extension.Extension{Name: "tsm_system_rows", Rows: rows, CountsRows: []string{"system_rows"}}

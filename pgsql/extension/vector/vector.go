@@ -11,7 +11,6 @@ import (
 	"polyreme/pgsql/extension"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
-	"polyreme/raftlog"
 )
 
 //go:embed 17-vector.txt
@@ -25,7 +24,7 @@ const (
 
 // Extension is vector.
 var Extension = &extension.Extension{
-	Name: "vector", Rows: rows, Since: new(raftlog.Vectors),
+	Name: "vector", Rows: rows,
 	Types:     map[types.OID]types.Definition{vectorOID: single.definition(), halfvecOID: half.definition(), sparsevecOID: sparseDefinition()},
 	Functions: register,
 	Methods:   map[string]builtin.AccessMethod{"hnsw": hnsw(), "ivfflat": ivfflat()},

@@ -14,7 +14,6 @@ import (
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 const (
@@ -181,9 +180,9 @@ func (g granting) onRelation(r *catalog.Relation) {
 	}
 }
 
-// columnNum finds a column that the statement names. The nodes of the last release know no privileges on system columns.
+// columnNum finds a column that the statement names.
 func (g granting) columnNum(r *catalog.Relation, name string) int16 {
-	if num := catalog.SystemColumnNum(name); r.ColumnName(num) != "" && g.names.Options.Format.Has(raftlog.LaterDialect) {
+	if num := catalog.SystemColumnNum(name); r.ColumnName(num) != "" {
 		return num
 	}
 	return g.names.TargetColumn(r, &ast.ResTarget{At: ast.NoPos, Name: name}).Num

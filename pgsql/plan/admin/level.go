@@ -6,7 +6,6 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // raiseLevel plans ALTER DATABASE … SET polyreme.postgres_version. The file of the database follows before its next statement
@@ -22,8 +21,6 @@ func (p Planner) raiseLevel(d *catalog.Database, set *ast.VariableSetStmt) *ddl.
 	case d.Level.Has(to):
 		p.fail(-1, pgerr.Unsupported("the level of database \"%s\" cannot be lowered from %s to %s", d.Name, d.Level, to).
 			WithHint("Restore a dump of it into a database at level %s.", to))
-	case !p.names.Options.Format.Has(raftlog.Levels):
-		p.fail(-1, pgerr.Unsupported("raising the level of a database is not supported during an upgrade").WithHint("Finish the upgrade of all nodes first."))
 	case d.OID < catalog.FirstUserOID && !p.names.Role().Superuser:
 		p.fail(-1, pgerr.New(pgerr.InsufficientPrivilege, "permission denied to set parameter \"%s\"", level.Setting).
 			WithDetail("The level of database \"%s\" concerns the whole cluster, so only a superuser may raise it.", d.Name))

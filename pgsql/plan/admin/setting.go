@@ -11,7 +11,6 @@ import (
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 const textConfigSetting = "default_text_search_config"
@@ -59,9 +58,6 @@ func (p Planner) AlterSystem(s *ast.AlterSystemStmt) *ddl.Change {
 	}
 	check := func(name, value string) (string, error) {
 		value, err := settings.ForCluster(name, value)
-		if err == nil && settings.NeedsAllNodes(name, value) && !p.names.Options.Format.Has(raftlog.OperatorSettings) {
-			return "", pgerr.Unsupported("this value of \"%s\" is not supported during an upgrade", name).WithHint("Finish the upgrade of all nodes first.")
-		}
 		if err == nil && name == textConfigSetting {
 			return p.names.Catalog.DefaultTextConfig(value, p.names.Options.SearchPath)
 		}

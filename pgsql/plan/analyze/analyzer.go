@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // Analyzer makes typed trees of the syntax trees of expressions, queries and statements that
@@ -100,13 +99,6 @@ func (a *Analyzer) Modifier() Modifier { return Modifier{Analyzer: a} }
 
 // fail raises err at a byte offset of the statement, or at none for -1.
 func (a *Analyzer) fail(pos int, err *pgerr.Error) { a.names.Fail(pos, err) }
-
-// needsLaterDialect refuses a form of PostgreSQL 16 to 18 while some nodes may not know it.
-func (a *Analyzer) needsLaterDialect(pos int, what string) {
-	if format := a.names.Options.Format; format.Writable() && !format.Has(raftlog.LaterDialect) {
-		a.fail(pos, pgerr.Unsupported("%s is not supported during an upgrade", what).WithHint("Finish the upgrade of all nodes first."))
-	}
-}
 
 // failf raises a new error.
 func (a *Analyzer) failf(pos int, code, format string, args ...any) {

@@ -278,8 +278,6 @@ func (a *Analyzer) checkFunction(fn *builtin.Function, name string, pos int) {
 	if !fn.Implemented() {
 		a.names.Require(acl.Execute, catalog.PgProcOID, uint32(fn.OID))
 		a.fail(pos, pgerr.Unsupported("function %s is not supported", fn.Signature()))
-	} else if fn.AwaitsUpgrade(a.names.Options.Format) {
-		a.fail(pos, pgerr.Unsupported("function %s is not supported during an upgrade", fn.Signature()).WithHint("Finish the upgrade of all nodes first."))
 	}
 }
 

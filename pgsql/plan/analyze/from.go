@@ -327,9 +327,7 @@ func (c *selection) rangeSubselect(t *ast.RangeSubselect) *tree.Entry {
 	c.s.lateral = saved
 	r := c.QueryEntry(c.s, q)
 	r.Alias, r.Lateral = "unnamed_subquery", t.Lateral && readsScope(q, c.s)
-	if c.applyAlias(r, t.Alias); t.Alias == nil && c.names.Options.ChangesSchema {
-		c.needsLaterDialect(t.Pos(), "a subquery without an alias")
-	}
+	c.applyAlias(r, t.Alias)
 	return r
 }
 

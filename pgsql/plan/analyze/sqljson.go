@@ -32,7 +32,7 @@ type jsonCall struct {
 // sqlJSON analyzes a call. args are its arguments without their FORMAT clauses.
 func (a *Analyzer) sqlJSON(s *Scope, e *ast.FuncCall, args []tree.Expr) tree.Expr {
 	c := jsonCall{a, cmp.Or(e.JSON, &ast.JSONClauses{}), s, e.Pos(), e.Name[0]}
-	if a.needsLaterDialect(c.pos, c.word()); len(args) > jsonArgsMax {
+	if len(args) > jsonArgsMax {
 		a.failf(c.pos, pgerr.TooManyArguments, "cannot pass more than %d arguments to %s", jsonArgsMax, c.word())
 	}
 	for i := range args {
@@ -318,7 +318,6 @@ func (c jsonCall) serialize(x tree.Expr, format *ast.JSONFormat) tree.Expr {
 
 // jsonTest is IS JSON.
 func (a *Analyzer) jsonTest(s *Scope, e *ast.JSONTest) tree.Expr {
-	a.needsLaterDialect(e.Pos(), "IS JSON")
 	x, text := a.ResolveUnknown(a.expr(s, e.X)), "$1"
 	switch oid := x.Type(); {
 	case oid == types.ByteaOID:

@@ -65,7 +65,6 @@ func (c *selection) jsonTable(t *ast.RangeFunction, e *ast.FuncCall) *tree.Entry
 
 // parts analyzes what stands in the parentheses.
 func (j *jsonTabling) parts(e *ast.FuncCall) *tree.JSONTable {
-	j.needsLaterDialect(j.pos, j.word())
 	path, _ := e.Args[1].(*ast.Const)
 	if path == nil || path.Kind != ast.ConstString {
 		j.failf(e.Args[1].Pos(), pgerr.FeatureNotSupported, "only string constants are supported in JSON_TABLE path specification")

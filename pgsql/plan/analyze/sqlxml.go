@@ -124,7 +124,6 @@ func (b xmlBuilder) serialize(e *ast.XMLSerialize) tree.Expr {
 	}
 	indent := ""
 	if e.Indent {
-		b.needsLaterDialect(e.Pos(), "INDENT")
 		sql, indent = fmt.Sprintf("xml_indent(%s, %t)", sql, e.Document), " INDENT"
 	} else if b.names.Catalog.Level.Has(level.BareColumns) {
 		indent = " NO INDENT"

@@ -553,7 +553,7 @@ func (t *alteration) retypeIndexes(c *catalog.Column) {
 				}
 				key.Type, key.Typmod, key.OpClass = c.Type, c.Typmod, catalog.DefaultOpClass(i.Method, c.Type)
 				t.indexOpClass(i, key, named)
-				t.checkKeyCollation(i, *key)
+				t.checkKeyCollation(*key)
 				if i.Excludes != nil {
 					i.Excludes[n] = t.names.Operator(ast.Operator{Name: i.OperatorName(n)}, c.Type, c.Type, -1).OID
 				}

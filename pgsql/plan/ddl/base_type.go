@@ -11,7 +11,6 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // Shell types and base types (docs/decisions/0132)
@@ -67,7 +66,6 @@ func (d *Planner) CreateBaseType(s *ast.CreateBaseTypeStmt) *Change {
 func typeOptionName(o ast.DefElem) string { return strings.Replace(o.Name, "analyse", "analyze", 1) }
 
 func (d *Planner) newShell(names []string) *catalog.Type {
-	d.needFormat(raftlog.BaseTypes, "a base type")
 	schema, name := d.newTypeName(names)
 	return d.Edit.NewShell(schema, name, d.names.Role().OID)
 }

@@ -14,7 +14,6 @@ import (
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // CreateCollation plans CREATE COLLATION.
@@ -95,8 +94,7 @@ func (d *Planner) readCollation(options []ast.DefElem) *catalog.Collation {
 
 // newCollation makes the definition of one. A nondeterministic one has to normalize, or equal texts would differ for it.
 func (d *Planner) newCollation(names catalog.LocaleNames, deterministic bool, encoding int64) *catalog.Collation {
-	normalizes := !deterministic && d.names.Options.Format.Has(raftlog.NormalizingCollations)
-	return catalog.NewCollation(names, deterministic, normalizes, encoding)
+	return catalog.NewCollation(names, deterministic, !deterministic, encoding)
 }
 
 // utf8Encoding is its number in the catalogs.
@@ -232,14 +230,11 @@ func (d *Planner) keyCollation(x tree.Expr, name []string, what string) uint32 {
 }
 
 // checkKeyCollation refuses a key of an index for which texts are equal that its operator class, or SQLite, takes to differ.
-func (d *Planner) checkKeyCollation(index *catalog.Index, key catalog.IndexColumn) {
+func (d *Planner) checkKeyCollation(key catalog.IndexColumn) {
 	switch order := d.names.Catalog.Order(key.Type, key.Collation); {
 	case order.Deterministic():
 	case catalog.ByPattern(key.OpClass):
 		d.failf(-1, pgerr.FeatureNotSupported, "nondeterministic collations are not supported for operator class \"%s\"", catalog.OpClassByOID(key.OpClass).Name)
-	case index.Unique && order.ByKeys(key.Type) && !d.names.Options.Format.Has(raftlog.ExactKeys):
-		d.fail(-1, pgerr.Unsupported("nondeterministic collations are not supported for unique keys of arrays and rows").
-			WithHint("Finish the upgrade of all nodes first."))
 	}
 }
 

@@ -85,7 +85,7 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 			d.keyNotNull(r, c)
 		}
 		d.checkIndexable(c.Type, "btree")
-		d.checkKeyCollation(index, catalog.IndexColumn{Type: c.Type, Collation: c.Collation})
+		d.checkKeyCollation(catalog.IndexColumn{Type: c.Type, Collation: c.Collation})
 		index.Columns = append(index.Columns, catalog.IndexColumn{Num: num, Name: c.Name})
 	}
 	index.Include = d.keyColumns(r, def, def.Including, word)

@@ -9,12 +9,10 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // CreateConversion plans CREATE CONVERSION.
 func (d *Planner) CreateConversion(s *ast.CreateConversionStmt) *Change {
-	d.needFormat(raftlog.MoreEntities, "CREATE CONVERSION")
 	x := d.beginEntity(catalog.PgConversionOID, s.Name)
 	k := &catalog.Conversion{From: d.encodingNumber("source", s.From), To: d.encodingNumber("destination", s.To), Default: s.Default}
 	from, to := charset.All[k.From].Name, charset.All[k.To].Name

@@ -13,7 +13,6 @@ import (
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // CreateIndex plans CREATE INDEX.
@@ -87,15 +86,15 @@ func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Inde
 func (d *Planner) chooseForm(r *catalog.Relation, index *catalog.Index) {
 	index.Computed = d.indexOnClient(r, index)
 	index.StopsEarly = d.needsEarlyStop(r, index)
-	index.BRINTree = index.OrdersAsTree() && !index.Computed && !index.StopsEarly && d.names.Options.Format.Has(raftlog.BRINTrees)
-	index.Shapes = index.HasShapes() && !index.Computed && d.names.Options.Format.Has(raftlog.ShapeKeys)
+	index.BRINTree = index.OrdersAsTree() && !index.Computed && !index.StopsEarly
+	index.Shapes = index.HasShapes() && !index.Computed
 }
 
 // resume gives an index that is Unbuilt what it needs to be built.
 func (d *Planner) resume(r *catalog.Relation, i *catalog.Index) {
 	i.Unbuilt, i.Invalid, i.Unique, i.UniqueOnceBuilt = false, false, i.UniqueOnceBuilt, false
 	d.chooseForm(r, i)
-	i.Inverted, i.Exact = i.Invertible(), d.wantsExact(i)
+	i.Inverted, i.Exact = i.Invertible(), d.names.Catalog.NeedsExact(i)
 }
 
 // checkMethod refuses access methods that do not exist, or cannot do what is asked.
@@ -155,7 +154,7 @@ func (d *Planner) indexElem(r *catalog.Relation, index *catalog.Index, e *ast.In
 		}
 	}
 	d.indexOpClass(index, &key, e)
-	d.checkKeyCollation(index, key)
+	d.checkKeyCollation(key)
 	return key
 }
 

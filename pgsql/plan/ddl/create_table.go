@@ -14,7 +14,6 @@ import (
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 const columnsMax = 1600 // MaxHeapAttributeNumber
@@ -114,7 +113,7 @@ func (d *Planner) freeRowTypeName(schema *catalog.Schema, name string) {
 func (d *Planner) newTable(schema *catalog.Schema, name string) *newTable {
 	d.freeRowTypeName(schema, name)
 	r := d.Edit.NewTable(schema, name, d.names.Role().OID)
-	r.Versioned = d.names.Options.Format.Has(raftlog.RowVersions)
+	r.Versioned = true
 	return &newTable{Planner: d, r: r, schema: schema}
 }
 

@@ -340,9 +340,6 @@ func (d *Planner) callable(fn *builtin.Function) uint32 {
 		d.fail(-1, pgerr.Unsupported("function %s is not supported here", typeconv.CallSignature([]string{fn.Name}, fn.Args, nil, d.typeText)).
 			WithHint("Use a function in SQL or PL/pgSQL that returns one value."))
 	}
-	if fn.AwaitsUpgrade(d.names.Options.Format) {
-		d.refuseDuringUpgrade("function " + fn.Signature())
-	}
 	d.names.Require(acl.Execute, catalog.PgProcOID, uint32(fn.OID))
 	return uint32(fn.OID)
 }

@@ -1,9 +1,6 @@
 package ddl
 
-import (
-	"polyreme/pgsql/catalog"
-	"polyreme/raftlog"
-)
+import "polyreme/pgsql/catalog"
 
 // This file is about unique indexes with catalog.Index.Exact: those over arrays and rows whose equal values may have other bytes.
 // An index gets that form when it is made, when one of its columns gets another type, and at REINDEX. Nothing else changes
@@ -12,19 +9,14 @@ import (
 // newIndex adds an index to a table, in the form that its keys need.
 func (d *Planner) newIndex(r *catalog.Relation, i *catalog.Index) *catalog.Index {
 	d.Edit.NewIndex(r, i)
-	i.Exact = d.wantsExact(i)
+	i.Exact = d.names.Catalog.NeedsExact(i)
 	return i
-}
-
-// wantsExact tells whether an index that is built now is to be an exact one.
-func (d *Planner) wantsExact(i *catalog.Index) bool {
-	return d.names.Options.Format.Has(raftlog.ExactKeys) && d.names.Catalog.NeedsExact(i)
 }
 
 // retypeExact has the indexes over a column follow its new type or collation, which the definition of an exact one names.
 func (t *alteration) retypeExact(c *catalog.Column) {
 	for _, i := range t.r.Indexes {
-		if exact := t.wantsExact(i); (exact || i.Exact) && t.indexUses(i, c.Num) {
+		if exact := t.names.Catalog.NeedsExact(i); (exact || i.Exact) && t.indexUses(i, c.Num) {
 			t.setExact(t.r, i, exact)
 			t.again = true
 		}

@@ -55,9 +55,6 @@ func (d *Planner) installExtension(s *ast.CreateExtensionStmt, owner uint32) boo
 // addExtension installs an extension, and with cascade those that it requires.
 func (d *Planner) addExtension(of *syscat.Extension, home *catalog.Schema, owner uint32, cascade bool) *catalog.Extension {
 	own := extension.Named(of.Name)
-	if own.Since != nil {
-		d.needFormat(*own.Since, "extension \""+of.Name+"\"")
-	}
 	var requires []uint32
 	for _, name := range of.Requires {
 		other := d.names.Catalog.Extension(name)

@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // The members of an extension are ordinary objects that go with it, and not without it. Only its own scripts may drop them.
@@ -17,7 +16,6 @@ import (
 // ExtensionMember plans ALTER EXTENSION … ADD and DROP.
 func (d *Planner) ExtensionMember(s *ast.ExtensionMemberStmt) *Change {
 	x := d.installedExtension(s.Name)
-	d.needFormat(raftlog.ExtensionObjects, "changing the members of an extension")
 	member := d.memberNamed(&s.Member)
 	if o := d.names.Catalog.Object(member.Class, member.OID); o != nil && !d.names.Catalog.ActsAs(d.names.Role().OID, o.Owner) {
 		d.failf(-1, pgerr.InsufficientPrivilege, "must be owner of %s %s", o.Word, o.Name)

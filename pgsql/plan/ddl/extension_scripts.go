@@ -10,7 +10,6 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/syscat"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // A session runs the scripts of an extension statement by statement (session/extensions.go). What these make becomes a member.
@@ -43,7 +42,6 @@ func (d *Planner) scripted() *catalog.Extension {
 
 // ExtensionStep plans the change of an extension's own row.
 func (d *Planner) ExtensionStep(s *ast.ExtensionStepStmt) *Change {
-	d.needFormat(raftlog.ExtensionObjects, "extension \""+s.Name+"\"")
 	home := d.schemaNamed(s.Schema)
 	if lookup.IsTemporaryName(home.Name) {
 		d.fail(-1, pgerr.Unsupported("extensions in temporary schemas are not supported"))

@@ -16,7 +16,6 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // readFunction makes the function that a statement declares.
@@ -348,7 +347,6 @@ func (d *Planner) functionConfig(f *catalog.Function, s *ast.VariableSetStmt) {
 	value, unset, err := d.ValueToKeep(s)
 	d.names.Check(-1, err)
 	if !unset && strings.EqualFold(s.Name, "role") { // each call tests whether its session may take the role
-		d.needFormat(raftlog.MoreFunctions, "SET role in the definition of a function")
 		if value != "none" && d.names.Catalog.Role(value) == nil {
 			if d.names.Notice(pgerr.UndefinedObject, "role \"%s\" does not exist", value); !d.names.Options.SkipBodies {
 				d.failf(-1, pgerr.InvalidParameterValue, "role \"%s\" does not exist", value)

@@ -6,12 +6,10 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // internalBody has a function in the language internal call the built-in function that its body names.
 func (d *Planner) internalBody(f *catalog.Function) {
-	d.needFormat(raftlog.MoreFunctions, "a function in language internal")
 	if !d.names.Role().Superuser {
 		d.failf(-1, pgerr.InsufficientPrivilege, "permission denied for language internal")
 	}

@@ -8,12 +8,10 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // CreateOpFamily plans CREATE OPERATOR FAMILY.
 func (d *Planner) CreateOpFamily(s *ast.CreateOpFamilyStmt) *Change {
-	d.needFormat(raftlog.MoreEntities, "CREATE OPERATOR FAMILY")
 	x := d.beginEntity(catalog.PgOpfamilyOID, s.Family.Name)
 	x.Definition = &catalog.OperatorFamily{Method: d.indexMethodOID(s.Family.Using)}
 	d.mustBeSuperuser("create an operator family")
@@ -23,7 +21,6 @@ func (d *Planner) CreateOpFamily(s *ast.CreateOpFamilyStmt) *Change {
 
 // CreateOpClass plans CREATE OPERATOR CLASS.
 func (d *Planner) CreateOpClass(s *ast.CreateOpClassStmt) *Change {
-	d.needFormat(raftlog.MoreEntities, "CREATE OPERATOR CLASS")
 	x := d.beginEntity(catalog.PgOpclassOID, s.Class.Name)
 	class := &catalog.OperatorClass{Method: d.indexMethodOID(s.Class.Using)}
 	d.mustBeSuperuser("create an operator class")

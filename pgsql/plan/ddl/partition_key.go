@@ -12,7 +12,6 @@ import (
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 const keyColumnsMax = 32 // PARTITION_MAX_KEYS
@@ -116,8 +115,6 @@ func (d *Planner) partitionOpClass(strategy byte, oid types.OID, e *ast.IndexEle
 	}
 	if strategy == catalog.ByHash && !types.HashesPartitions(oid) {
 		d.fail(-1, pgerr.Unsupported("hash partitioning by type %s is not supported", d.names.TypeText(oid)).WithHint("Partition by a cast of the column to text."))
-	} else if strategy == catalog.ByHash && !types.HashesWhole(oid) {
-		d.needFormat(raftlog.MoreHashes, "hash partitioning by type "+d.names.TypeText(oid))
 	}
 	return class.OID
 }

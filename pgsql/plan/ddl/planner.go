@@ -7,7 +7,6 @@ import (
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // Planner plans one statement about the schema. It holds the change while it is made: the edit of
@@ -71,17 +70,6 @@ func (d *Planner) mustBeSuperuser(what string) {
 	if !d.names.Role().Superuser {
 		d.failf(-1, pgerr.InsufficientPrivilege, "must be superuser to %s", what)
 	}
-}
-
-// needFormat refuses what the nodes of the last release could not read, while there may be some.
-func (d *Planner) needFormat(feature raftlog.Feature, what string) {
-	if !d.names.Options.Format.Has(feature) {
-		d.refuseDuringUpgrade(what)
-	}
-}
-
-func (d *Planner) refuseDuringUpgrade(what string) {
-	d.fail(-1, pgerr.Unsupported("%s is not supported during an upgrade", what).WithHint("Finish the upgrade of all nodes first."))
 }
 
 // has tells whether an item of the list in package level holds in the database.

@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // CreateRange plans CREATE TYPE … AS RANGE.
@@ -48,11 +47,6 @@ func (d *Planner) CreateRange(s *ast.CreateRangeStmt) *Change {
 		d.failf(-1, pgerr.SyntaxError, "type attribute \"subtype\" is required")
 	} else if types.RangeOID(elem, false, 0) == 0 || domain != 0 && (typmod >= 0 || types.ElemOf(elem) != 0) {
 		d.fail(-1, pgerr.Unsupported("ranges of type %s are not supported", d.typeText(cmp.Or(domain, elem))))
-	} else if domain != 0 {
-		d.needFormat(raftlog.DomainRanges, "a type of ranges over a domain")
-	}
-	if elem == types.VarbitOID {
-		d.needFormat(raftlog.BaseTypes, "a type of ranges over bit varying")
 	}
 	if class != nil && d.ordersByPattern(elem, class) {
 		collation = catalog.CCollationOID

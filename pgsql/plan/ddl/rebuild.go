@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
-	"polyreme/raftlog"
 )
 
 // finish emits what the actions noted.
@@ -86,7 +85,7 @@ func (t *alteration) rebuild() {
 	if itself { // it has no index on the key yet, without which SQLite refuses rows
 		t.add(emit.Op{Step: emit.CheckNoKeys})
 	}
-	t.r.Versioned = t.names.Options.Format.Has(raftlog.RowVersions)
+	t.r.Versioned = true
 	name := "n" + strings.TrimPrefix(t.r.Physical, "t")
 	t.AddSQL(t.tableSQL(onlyValid(t.r), name))
 	t.add(emit.Op{SQL: t.copySQL(name), Verb: emit.VerbFirst, Builds: t.r.Physical})

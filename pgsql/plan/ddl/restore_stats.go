@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
-	"polyreme/raftlog"
 )
 
 const (
@@ -22,7 +21,6 @@ const (
 
 // RestoreStats plans a change of the statistics of a relation or of a column.
 func (d *Planner) RestoreStats(s *ast.RestoreStatsStmt) *Change {
-	d.needFormat(raftlog.LaterDialect, "restoring statistics")
 	if r := d.names.Catalog.RelationByOID(s.Relation); r.IsLocal() {
 		d.names.Use(r) // That replicates it.
 	}

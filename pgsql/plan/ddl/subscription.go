@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // Errand is what the session has to do at the publisher for a statement about a subscription.
@@ -64,8 +63,6 @@ func (p *subscribing) create() *Change {
 	p.reconcileOptions()
 	if !p.names.Role().Superuser {
 		p.failf(-1, pgerr.InsufficientPrivilege, "must be superuser to create subscriptions")
-	} else if !p.names.Options.Format.Has(raftlog.Subscriptions) {
-		p.refuseDuringUpgrade("CREATE SUBSCRIPTION")
 	}
 	x := p.Edit.NewEntity(catalog.Entity{Class: catalog.PgSubscriptionOID, Name: p.s.Name, Owner: p.names.Role().OID, Definition: p.def})
 	p.checkEntityName(x)

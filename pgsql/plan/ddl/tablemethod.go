@@ -8,13 +8,11 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // CreateAccessMethod plans CREATE ACCESS METHOD.
 func (d *Planner) CreateAccessMethod(s *ast.CreateAmStmt) *Change {
 	d.NeedSuperuser(`create access method "`+s.Name+`"`, "Must be superuser to create an access method.")
-	d.needFormat(raftlog.MoreEntities, "CREATE ACCESS METHOD")
 	x := catalog.Entity{Class: catalog.PgAmOID, Name: s.Name}
 	if d.names.Catalog.Rival(&x) != nil || d.names.Catalog.HasAccessMethod(s.Name) {
 		d.failf(-1, pgerr.DuplicateObject, "access method \"%s\" already exists", s.Name)

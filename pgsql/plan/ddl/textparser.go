@@ -6,7 +6,6 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // textMethod is an option of a parser or a template of text search, which names a function.
@@ -59,7 +58,6 @@ func (d *Planner) CreateTSTemplate(s *ast.CreateTSTemplateStmt) *Change {
 // beginOwnerless is beginEntity for a parser or a template, which belongs to all superusers.
 func (d *Planner) beginOwnerless(class uint32, name []string) *catalog.Entity {
 	d.mustBeSuperuser("create " + catalog.ClassWord(class) + "s")
-	d.needFormat(raftlog.MoreEntities, "a user-defined "+catalog.ClassWord(class))
 	x := d.beginEntity(class, name)
 	x.Owner = 0
 	return x

@@ -10,7 +10,6 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // CreateTSConfig plans CREATE TEXT SEARCH CONFIGURATION.
@@ -171,9 +170,6 @@ func (d *Planner) setDictionary(o *catalog.Entity, template uint32, options [][2
 		if builtin = own.Builtin(d.names.Catalog); own.Init == 0 && list != nil {
 			d.failf(-1, pgerr.SyntaxError, "text search template \"%s\" does not accept options", x.Name)
 		}
-	}
-	if builtin == textsearch.IspellTemplate || builtin == textsearch.SynonymTemplate || builtin == textsearch.ThesaurusTemplate {
-		d.needFormat(raftlog.FileDictionaries, "a text search dictionary that reads a file")
 	}
 	o.Definition = catalog.NewDictionary(o.OID, o.Name, template, builtin, strings.Join(list, ", "))
 	d.names.Check(-1, o.Dictionary().Check())

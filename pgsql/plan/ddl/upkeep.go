@@ -44,7 +44,7 @@ func (d *Planner) reindex(table *catalog.Relation, indexes []uint32) {
 			r, i := d.Edit.Index(old.OID)
 			d.resume(r, i)
 			d.alter(r.OID).build(i)
-		} else if exact := old.Exact || d.wantsExact(old); exact != old.Exact || old.MayGoStale() {
+		} else if exact := old.Exact || d.names.Catalog.NeedsExact(old); exact != old.Exact || old.MayGoStale() {
 			r, i := d.Edit.Index(old.OID)
 			d.setExact(r, i, exact)
 			d.ops = slices.Concat(d.ops, d.dropEntriesOps(old), d.indexOps(r, i))

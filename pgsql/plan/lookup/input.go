@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
-	"polyreme/raftlog"
 )
 
 // InputEnv is the environment for the input of type oid.
@@ -26,20 +25,14 @@ func (l *Names) InputEnv(oid types.OID) *types.Env {
 	return l.literalEnv()
 }
 
-// literalEnv is Options.Literals with the forms of input that the format of the log and the level allow.
+// literalEnv is Options.Literals with the forms of input that the level allows.
 func (l *Names) literalEnv() *types.Env {
 	if l.plainEnv == nil {
 		env := *l.Options.Literals
-		env.OldInput = l.awaitsLaterDialect
 		env.Level = func() level.Level { return l.Catalog.Level }
 		l.plainEnv = &env
 	}
 	return l.plainEnv
-}
-
-// awaitsLaterDialect tells whether some nodes may not know the forms of PostgreSQL 16 to 18.
-func (l *Names) awaitsLaterDialect() bool {
-	return l.Options.Format.Writable() && !l.Options.Format.Has(raftlog.LaterDialect)
 }
 
 // catalogEnv looks names up in the catalog of the plan.

@@ -7,7 +7,6 @@ import (
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // TargetRelation resolves the relation that INSERT, UPDATE, DELETE or TRUNCATE
@@ -136,10 +135,6 @@ type Options struct {
 	Applies           bool                              // the statement is a change that a subscription has brought
 	Setting           func(name string) (string, error) // the value in the session, for SET … FROM CURRENT; or nil
 	Facts             *distribution.Facts               // that a query is planned for; with nil it gets no plan yet, unless no facts could change that
-
-	// Format is the format of the log that is in force. It decides what a statement may send to the log or store in
-	// the catalog. The zero value has no feature.
-	Format raftlog.Version
 
 	// Body, if not nil, is the function whose body with RETURN or BEGIN ATOMIC the text is. Its bindings say what names mean.
 	Body *catalog.Function

@@ -107,7 +107,7 @@ func (l *Names) DeclaredCast(source, target types.OID, ctx typeconv.Context) *ca
 		return k
 	}
 	x, k := l.createdCast(source, target)
-	if k == nil && ctx == typeconv.Explicit && types.IsIntegerCast(source, target) && !l.awaitsLaterDialect() {
+	if k == nil && ctx == typeconv.Explicit && types.IsIntegerCast(source, target) {
 		return &catalog.Cast{Source: source, Target: target, Context: 'e', Method: 'b'} // as any later form, it gives way to a user's
 	}
 	if k == nil || l.stored() && typeconv.FindPathway(target, source, ctx) != typeconv.PathNone {
