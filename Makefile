@@ -28,7 +28,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 LDFLAGS  := -s -w
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation isolation-15 apps hostile hostile-states generated effects migrations failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-encryption bench-restart bench-micro pg-compare regress regress-15 regress-15-short docker clean setup setup-long
+.PHONY: build install dist deployments demo check check-long quick lint test growth race processors sim integration integration-long isolation isolation-15 apps hostile hostile-states generated effects migrations failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-encryption bench-restart bench-micro pg-compare regress regress-15 regress-15-short docker clean setup setup-long
 
 build: ## the binary, static and stripped
 	go build -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -57,16 +57,16 @@ check: ## all that CI runs, with the seconds of each step
 	@MAKE=$(MAKE) scripts/steps.sh setup build +lint test regress regress-15-short +sim integration
 
 check-long: ## the other tests: a release has to pass both
-	@MAKE=$(MAKE) scripts/steps.sh setup-long build race processors regress-15 isolation isolation-15 integration-long pg-compare
+	@MAKE=$(MAKE) scripts/steps.sh setup-long build race processors regress-15 isolation isolation-15 integration-long pg-compare growth
 
 quick: ## the inner loop
 	go vet ./...
 	go test -short $$(go list ./... | grep -v /integration)
 
 lint:
-	go vet -tags apps,deployments,postgres18 ./...
+	go vet -tags apps,deployments,growth,postgres18 ./...
 	go vet -C integration/drivers/testdata/orm ./...
-	$(TOOL) staticcheck -tags apps,deployments,postgres18 ./...
+	$(TOOL) staticcheck -tags apps,deployments,growth,postgres18 ./...
 	test -z "$$($(TOOL) gofumpt -l $$(git ls-files '*.go' | grep -v /testdata/))"
 
 # The tests of session take as long as all others together, so they run in two halves, each with both processors.
@@ -75,6 +75,9 @@ test:
 	go test $$(go list ./... | grep -v -e /integration -e /simtest -e '/session$$')
 	go test -skip '$(SCRIPTS)' ./session
 	go test -run '$(SCRIPTS)' ./session
+
+growth: ## a gate for releases: a statement costs the same however long its block is
+	go test -tags growth -run '^TestGrowth' ./session
 
 # All timers of a synctest bubble share one state of the race detector, which ends with
 # SIGSEGV in StackDepot::Put when two processors run them at once (Go 1.26): -cpu 1. What

@@ -111,24 +111,6 @@ func TestLocalTablesKeepTheirRows(t *testing.T) {
 	}
 }
 
-// A block that fills a local table beside another writer does not write its changes again for each statement.
-func TestLocalTablesAreNotReplayed(t *testing.T) {
-	c := sqltest.Start(t, 1)
-	block, other := c.Nodes[0].Connect(), c.Nodes[0].Connect()
-	sqltest.Expect(t, other, "CREATE TABLE item (id int PRIMARY KEY)", "")
-	sqltest.Expect(t, block, "BEGIN; CREATE TEMP TABLE seen (id int UNIQUE, n int); INSERT INTO seen SELECT -i, 0 FROM generate_series(1, 1000) i", "")
-	const rounds = 100
-	for i := range rounds {
-		sqltest.Expect(t, other, fmt.Sprintf("INSERT INTO item VALUES (%d)", i), "")
-		sqltest.Expect(t, block, fmt.Sprintf("INSERT INTO seen SELECT id, 0 FROM item WHERE id = %d RETURNING n", i), "0")
-		sqltest.Expect(t, block, fmt.Sprintf("UPDATE seen SET n = n + 1 FROM item WHERE item.id = seen.id AND item.id = %d RETURNING n", i), "1")
-	}
-	if replayed := c.Nodes[0].Sessions.Traffic.Replayed.Load(); replayed > rounds {
-		t.Errorf("%d changes were written again in %d rounds", replayed, rounds)
-	}
-	sqltest.Expect(t, block, "COMMIT; SELECT sum(n) FROM seen", fmt.Sprint(rounds))
-}
-
 // A COMMIT that the log refuses leaves the local tables as they were.
 func TestLocalTablesShareTheOutcome(t *testing.T) {
 	c := sqltest.Start(t, 1)

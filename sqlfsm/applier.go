@@ -105,7 +105,6 @@ func newApplier(s *Store, writer *connection) *applier {
 	writer.env.Sequences, writer.env.Notifier = a.sequences, &a.notifications
 	a.executor.attach(writer.conn, writer.env)
 	a.executor.settings, a.executor.footprint = s.config.Settings, newFootprint()
-	a.sequences.stored = func(oid uint32) { a.executor.footprint.trace.add(RowID{SequenceRows, int64(oid)}) }
 	a.executor.ran = func(stmt *sqlite.Stmt, rows int64) {
 		a.prepared.note(stmt)
 		s.recent.note(stmt, rows, a.where.index)
@@ -158,9 +157,6 @@ func (a *applier) readSchema(follows bool) error {
 	a.capture.tables = nil
 	if follows {
 		a.store.recent.noteSchema(altered, max(a.applied.index, a.where.index))
-		a.executor.footprint.trace.addSchema(altered)
-	} else {
-		a.executor.footprint.trace.lost = true
 	}
 	a.executor.footprint.unlisted = raftlog.AllTables
 	return a.store.config.LoadSchema(conn, a.writer.env, follows)
@@ -227,7 +223,6 @@ func (a *applier) attempt(logs []*raft.Log, results []any) error {
 		}
 	}
 	a.store.recent.noteMoves(&a.executor.footprint.moveLog)
-	a.store.recent.noteTrace(&a.executor.footprint.trace, a.applied.index)
 	space := conn.Space()
 	if err := conn.Commit(); err != nil {
 		a.store.recent.dropMovesAfter(before)

@@ -9,12 +9,10 @@ import (
 type footprint struct {
 	listed, unlisted, rows raftlog.Marks
 	moveLog
-	trace trace
-	hook  func(*sqlite.Change) // row, as a value made once
+	hook func(*sqlite.Change) // row, as a value made once
 
 	// Of the operation that runs:
-	lists, hooked bool
-	others        func(*sqlite.Change) // the hook that it has found, or nil
+	lists bool
 }
 
 func newFootprint() *footprint {
@@ -30,19 +28,16 @@ const listedSetsMax = 64
 // A DELETE of all rows must not meet a hook: where SQLite prepares it anew, which is on some nodes only, it would take other steps.
 func (f *footprint) watch(conn *sqlite.Conn, stmt *sqlite.Stmt, op *raftlog.Operation) {
 	leaves := op.Kind == raftlog.OpChangeRow && (op.Verb == 0 || op.Moves)
-	f.others, f.inHalves, f.fills = conn.ChangeHook(), op.Moves, op.Sequences && op.Kind == raftlog.OpExec
+	f.inHalves, f.fills = op.Moves, op.Sequences && op.Kind == raftlog.OpExec
 	f.updates = updateKind(op)
-	f.lists = f.others == nil && (op.Sets <= listedSetsMax && op.Verb != 0 || leaves)
-	if f.hooked = f.trace.follows(op, stmt) || f.lists; f.hooked {
+	f.lists = conn.ChangeHook() == nil && (op.Sets <= listedSetsMax && op.Verb != 0 || leaves)
+	if f.lists {
 		conn.SetChangeHook(f.hook)
 	}
 }
 
 func (f *footprint) row(c *sqlite.Change) {
-	if f.trace.note(c); f.others != nil {
-		f.others(c)
-	}
-	if oid, ok := userTable(string(c.Table)); ok && f.lists {
+	if oid, ok := userTable(string(c.Table)); ok {
 		f.note(oid, c)
 		f.listed |= raftlog.TableMark(oid)
 		f.rows |= raftlog.RowMark(oid, c.OldRowID) | raftlog.RowMark(oid, c.NewRowID)
@@ -51,10 +46,8 @@ func (f *footprint) row(c *sqlite.Change) {
 
 // end follows the operation.
 func (f *footprint) end(conn *sqlite.Conn, stmt *sqlite.Stmt) {
-	if f.hooked {
-		conn.SetChangeHook(f.others)
-	}
 	if f.lists {
+		conn.SetChangeHook(nil)
 		return
 	}
 	for _, a := range stmt.Accesses() {
@@ -67,7 +60,7 @@ func (f *footprint) end(conn *sqlite.Conn, stmt *sqlite.Stmt) {
 // takeFootprint returns that of the group. Who listens has what was notified before any query.
 func (a *applier) takeFootprint(after raftlog.Index) raftlog.Footprint {
 	f := *a.executor.footprint
-	if *a.executor.footprint = (footprint{hook: f.hook, moveLog: f.moveLog, trace: f.trace}); len(a.notifications.sent) > 0 {
+	if *a.executor.footprint = (footprint{hook: f.hook, moveLog: f.moveLog}); len(a.notifications.sent) > 0 {
 		f.unlisted = raftlog.AllTables
 	}
 	return raftlog.Footprint{After: after, Last: a.applied.index, Tables: f.listed | f.unlisted, Listed: f.listed &^ f.unlisted, Rows: f.rows}

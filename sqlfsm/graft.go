@@ -118,7 +118,6 @@ func (s *Store) rehearse(ctx context.Context, p Patch, equip func(*sqlite.Conn, 
 	cutter := sqlite.NewCutter(w.view.overlay)
 	var stray error
 	x.footprint = newFootprint()
-	x.footprint.trace.off = true // Nobody wants it.
 	x.ran = func(stmt *sqlite.Stmt, _ int64) {
 		if slices.ContainsFunc(stmt.Accesses(), func(a sqlite.Access) bool { return a.Write && !slices.Contains(p.Tables, a.Table) }) {
 			stray = fmt.Errorf("the patch changes other tables than %v", p.Tables)

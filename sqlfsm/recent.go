@@ -22,9 +22,6 @@ type recentChanges struct {
 
 	moves      []move // all after movesSince, in their order
 	movesSince raftlog.Index
-
-	traced      []tracedChange // all after tracedSince, in the order of their groups
-	tracedSince raftlog.Index
 }
 
 // recentMax bounds the relations that are known: temporary ones come and go.
@@ -38,7 +35,7 @@ func (r *recentChanges) begin(index raftlog.Index) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.since, r.analyzed, r.last, r.moves = index, index, map[uint32]raftlog.Index{}, nil
-	r.tracedSince, r.traced, r.churn = index, nil, map[uint32]int64{}
+	r.churn = map[uint32]int64{}
 }
 
 // noteSchema takes down that the definitions of relations have changed at index.

@@ -23,7 +23,6 @@ func (a *applier) run(e *raftlog.Entry) (raftlog.Result, error) {
 		return failed(0, pgerr.From(err)), nil
 	}
 	a.executor.begin(e.Moment)
-	a.executor.footprint.trace.off = e.ChangesSchema // That spares its rows the hook.
 	a.sequences.begin()
 	a.notifications.begin()
 	a.capture.begin(e)

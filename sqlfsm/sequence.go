@@ -27,9 +27,8 @@ type sequences struct {
 	named uint32         // the sequence of the last nextval since begin
 	trail []step         // since mark
 	moves uint64         // by other means than nextval
-	// flushed, if not nil, gets the value of each sequence that flush writes, and stored is told of that sequence.
+	// flushed, if not nil, gets the value of each sequence that flush writes.
 	flushed map[uint32]int64
-	stored  func(oid uint32)
 
 	// ahead has the values that the entry brings: nextval gives them before others.
 	// source gives them to a workspace, with false for a sequence that is the
@@ -108,7 +107,6 @@ func (q *sequences) flush() error {
 		}
 		if s.dirty = false; q.flushed != nil {
 			q.flushed[oid] = s.value
-			q.stored(oid)
 		}
 	}
 	q.dirty = q.dirty[:0]

@@ -36,8 +36,6 @@ type Workspace struct {
 	Env    *builtin.Env
 	Index  raftlog.Index         // the last entry in the state
 	Schema raftlog.SchemaVersion // the schema's version in it
-	// Lagging are the relations that are older than Index, because Import has passed over them.
-	Lagging Relations
 	// Deferred tells whether a foreign key waits for the end of the transaction. It is nil while each does as it is
 	// declared. Operations that are recorded fail for the others, and their changes stay until they are rolled back.
 	Deferred func(constraint uint32) bool
@@ -49,16 +47,9 @@ type Workspace struct {
 	moment    raftlog.Moment
 	results   [1]raftlog.StatementResult
 	notified  notified
-	saved     []saved // at each savepoint
-	failure   error   // of what was given a part of the changes (Record)
-	worked    int64   // about how many nanoseconds its operations took
-}
-
-// saved is what a rollback to a savepoint restores besides the rows.
-type saved struct {
-	lowest  map[string]int64 // of rowWatch
-	index   raftlog.Index    // which Import moves
-	lagging Relations
+	lowest    []map[string]int64 // that of rowWatch at each savepoint
+	failure   error              // of what was given a part of the changes (Record)
+	worked    int64              // about how many nanoseconds its operations took
 }
 
 // view is the connection of a workspace, used by one after the other.
@@ -184,7 +175,7 @@ func (w *Workspace) locate() (err error) {
 		return err
 	}
 	w.view.executor.begin(w.moment)
-	w.worked, w.saved, w.immediate.keys, w.Lagging = 0, nil, nil, nil
+	w.worked, w.lowest, w.immediate.keys = 0, nil, nil
 	return nil
 }
 
@@ -356,7 +347,7 @@ func (w *Workspace) Lost() bool { return !w.Conn.InTransaction() }
 
 // Savepoint sets the savepoint with a number: they are counted from 0.
 func (w *Workspace) Savepoint(n int) error {
-	w.saved = append(w.saved[:n], saved{maps.Clone(w.view.executor.lowest), w.Index, w.Lagging})
+	w.lowest = append(w.lowest[:n], maps.Clone(w.view.executor.lowest))
 	return errors.Join(w.view.sequences.flush(), w.Conn.Savepoint(savepointName(n)))
 }
 
@@ -365,7 +356,7 @@ func (w *Workspace) RollbackTo(n int) error {
 	w.view.sequences.forget()
 	w.view.executor.restart()
 	w.immediate.keys = nil
-	w.view.executor.lowest, w.Index, w.Lagging = maps.Clone(w.saved[n].lowest), w.saved[n].index, w.saved[n].lagging
+	w.view.executor.lowest = maps.Clone(w.lowest[n])
 	return errors.Join(w.view.executor.enforce(), w.Conn.RollbackTo(savepointName(n)))
 }
 

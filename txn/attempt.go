@@ -39,7 +39,7 @@ func (a attempt) rollBack() error {
 	if !t.script.CutTo(a.steps) {
 		return script.Conflict(nil)
 	}
-	if t.validation.shadow.cut(len(t.script.Steps)); !a.hasSavepoint() {
+	if !a.hasSavepoint() {
 		t.closeSpace()
 		return nil
 	}

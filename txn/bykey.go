@@ -12,7 +12,7 @@ import (
 // UPDATE and DELETE by key
 //
 // Such a write does not ask the leader how new its state must be, since the grant of its row's lock tells that. It locks the row,
-// reads the row anew if others have changed it, and runs once. Only a write that finds no row has no grant to go by. That write asks,
+// takes the newest state if others have changed that row, and runs once. Only a write that finds no row has no grant to go by. That write asks,
 // and looks again if its state was too old. It has computed nothing for a row by then.
 //
 // A write also asks before it waits, if its WHERE has more than the key, or if the leader says that its row may have another key. The row may
@@ -39,7 +39,7 @@ func (t *Transaction) changeByKey(ctx context.Context, p *Portal) (raftlog.State
 	}
 	stale, err := t.behind(ctx, p.Plan)
 	if err == nil {
-		err = t.takeView(ctx, p, stale)
+		err = t.takeState(ctx, p, stale)
 	}
 	if err != nil {
 		return result, err
@@ -49,7 +49,7 @@ func (t *Transaction) changeByKey(ctx context.Context, p *Portal) (raftlog.State
 
 // tryByKey runs the write on the state that its portal has. asked is for firstLook.
 func (t *Transaction) tryByKey(ctx context.Context, p *Portal, asked bool) (raftlog.StatementResult, error) {
-	look, held := firstLook{state: t.viewOf(p).Index(), heir: (asked || !p.Plan.Conditional) && t.mayInherit(p.Plan), asked: asked}, len(t.locks.Items())
+	look, held := firstLook{state: t.space.Index, heir: (asked || !p.Plan.Conditional) && t.mayInherit(p.Plan), asked: asked}, len(t.locks.Items())
 	p.byKey = &look
 	result, failure := t.runModify(ctx, p)
 	if p.byKey = nil; look.grant.Inherited != nil && t.hasWorkspace() {
@@ -68,7 +68,7 @@ func (t *Transaction) tryByKey(ctx context.Context, p *Portal, asked bool) (raft
 		return result, failure
 	}
 	t.locks.Cut(held)
-	if err := t.takeView(ctx, p, stale); err != nil {
+	if err := t.takeState(ctx, p, stale); err != nil {
 		return result, err
 	}
 	return t.runModify(ctx, p)

@@ -70,7 +70,6 @@ func (t *Transaction) commitScript(ctx context.Context) error { return t.inspect
 
 // logScript has the log take the script.
 func (t *Transaction) logScript(ctx context.Context) error {
-	t.validation.shadow.drop() // The log validates the script now.
 	t.duties.due = true
 	defer func() { t.duties.due = false }() // Held writes may run once more.
 	if !t.script.Writes() {

@@ -74,7 +74,7 @@ func (k *locking) checkCtids() error {
 	}
 	found := map[uint32][]int64{}
 	for _, row := range k.rows {
-		if k.isShared(k.found, row) && !t.locks.Covers(locks.Item{Key: row.Key, Mode: locks.ForKeyShare}) {
+		if k.isShared(k.space, row) && !t.locks.Covers(locks.Item{Key: row.Key, Mode: locks.ForKeyShare}) {
 			found[row.Key.Relation] = append(found[row.Key.Relation], row.Key.Row)
 		}
 	}

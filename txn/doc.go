@@ -10,11 +10,10 @@
 //
 // By the executor (modify.go). The transaction has a workspace: a private, writable view of one state of the database.
 // The write's query finds its rows there, and asks the leader for their locks, many in one message (locker.go). Mostly the answer
-// is that nobody has touched them since that state. Otherwise, after any wait, the workspace gets the newest versions of
-// these rows (renew.go). Where keys have changed, it imports all rows that others have changed (advance.go). If that is cheaper,
-// the transaction is rebased instead: it puts its own row changes on the newest state (replay.go).
+// is that nobody has touched them since that state. Otherwise, after any wait, the transaction is rebased:
+// it puts its own row changes on the newest state (replay.go).
 // The query stays on the old state, and computes only the changed rows again. That is
-// PostgreSQL's READ COMMITTED (manual, 13.2.1). A transaction that keeps one snapshot stays on it, and fails if the rows have changed (validate.go, shadow.go).
+// PostgreSQL's READ COMMITTED (manual, 13.2.1). A transaction that keeps one snapshot stays on it, and fails if the rows have changed (validate.go).
 // The host fires the triggers and follows the foreign keys. It holds the changed rows back until they are many or a statement
 // could see them (unwritten.go). Then SQLite stores them in the workspace, and the transaction asks for the locks of their new keys
 // and of the rows that they refer to, in one message (writing.go). The rows of a simple COPY are stored in the same way.
@@ -55,11 +54,10 @@
 //	above READ COMMITTED                            readSnapshot   on the transaction's one state
 //	all others                                      readNewest     on a state as new as the consistency level asks
 //
-// At READ COMMITTED the workspace may be older than a statement. The query of that statement then reads the changed rows from the
-// workspace and all others from the newest snapshot (overlaid.go), unless an import or a rebase is cheaper.
+// At READ COMMITTED the workspace may be older than a statement. The transaction is rebased then (state.go).
 //
 // A query keeps the workspace that it began in, and never sees what is written later. So before a write to a table that an open
-// query may still read, the transaction leaves the workspace to that query, and goes on in a fork of it (fork.go).
+// query may still read, the transaction leaves the workspace to that query, and runs its script again in another.
 //
 // # The life of a transaction
 //

@@ -76,7 +76,6 @@ func (t *Transaction) inherit(ctx context.Context, p *Portal, look *firstLook) (
 		} else if !t.script.CutTo(steps) {
 			return result, script.Conflict(nil)
 		}
-		t.changed.Lose()
 	}
 	if err := t.outlast(ctx, from); err != nil {
 		return result, err
@@ -94,10 +93,10 @@ func (t *Transaction) assume(st *script.Step) error {
 		return nil
 	}
 	t.equipLog(st)
-	outcome, err := t.space.Assume(sqlfsm.RowID{Relation: from.Row.Relation, Row: from.Row.Row}, []byte(from.Values))
+	fits, err := t.space.Assume(sqlfsm.RowID{Relation: from.Row.Relation, Row: from.Row.Row}, []byte(from.Values))
 	if err != nil {
 		return t.workspaceFailed(t.Running(), err)
-	} else if outcome == sqlfsm.NotRenewable {
+	} else if !fits {
 		return script.Conflict(nil)
 	}
 	return nil
@@ -184,7 +183,6 @@ func (t *Transaction) updateAgain(ctx context.Context, at int) error {
 	}
 	defer func(now *settings.State) { t.settings = now }(t.settings)
 	t.settings = st.Settings
-	t.changed.Lose()
 	p := &Portal{Plan: st.Plan, Params: st.Inherits.Params}
 	if err := t.takeState(ctx, p, true); err != nil {
 		return err

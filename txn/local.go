@@ -265,7 +265,7 @@ func (t *Transaction) endLocal(ctx context.Context) error {
 // changeLocal runs a change of local relations that has no statement of the client, and was planned for a catalog.
 func (t *Transaction) changeLocal(ctx context.Context, st *plan.Statement, cat *catalog.Catalog) error {
 	p := &Portal{Plan: plans.New(st, ast.RawStmt{}, "", cat)}
-	if err := cmp.Or(t.protectQueries(ctx, p.Plan), t.ensureWorkspace(ctx)); err != nil {
+	if err := cmp.Or(t.protectQueries(p.Plan), t.ensureWorkspace(ctx)); err != nil {
 		return err
 	}
 	_, err := t.runWrite(ctx, p)
@@ -321,7 +321,7 @@ func (c *Client) replicateFor(ctx context.Context, p *Portal) error {
 func (t *Transaction) replicate(ctx context.Context, p *Portal, all bool) (err error) {
 	state := t.localState()
 	what, rows := &plan.Replica{Local: state.Relations(), All: all}, t.step(p, script.Rows)
-	if err := t.protectQueries(ctx, p.Plan); err != nil {
+	if err := t.protectQueries(p.Plan); err != nil {
 		return err
 	} else if err := t.ensureWorkspace(ctx); err != nil {
 		return err

@@ -11,8 +11,6 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm"
-	"polyreme/txn/overlay"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
 	"polyreme/txn/rowlocks"
@@ -22,7 +20,7 @@ import (
 // The locks of the rows that a query finds
 //
 // The executor's LockRows asks for them, for FOR UPDATE and its kin and for the rows that a write is about to change. The query keeps the
-// workspace that it began in. If others have changed its rows since that state, a transaction at READ COMMITTED reads these rows anew (renew.go), and
+// workspace that it began in. If others have changed its rows since that state, a transaction at READ COMMITTED is rebased on the newest state, and
 // the query computes them again from their newest versions, as in PostgreSQL. A transaction that keeps one state fails.
 
 // prepareLocks comes before a statement that locks rows takes its state. The writers of tables that it reads FOR KEY SHARE have to ask for
@@ -55,11 +53,10 @@ func (t *Transaction) shares(p *plans.Plan, table uint32) bool {
 type locker struct {
 	tx       *Transaction
 	portal   *Portal
-	space    *space       // that the query runs in
-	found    overlay.View // that it reads there
-	writes   int          // Transaction.writes when it began
-	locked   int          // how many rows it has locked
-	advances int          // how often the workspace has needed a newer state for it while it held ranges
+	space    *space // that the query runs in
+	writes   int    // Transaction.writes when it began
+	locked   int    // how many rows it has locked
+	advances int    // how often the workspace has needed a newer state for it while it held ranges
 	refusals refusals
 	needed   raftlog.Index // the state that has all that the last holders of its locks did
 }
@@ -80,17 +77,14 @@ type locking struct {
 	own    []bool         // the transaction may have changed it since; nil for none
 	asked  []rowlocks.Row // whose locks it has asked for last
 	last   tableOfRows
-	chains *rowlocks.Chains // nil while the query reads just the workspace that the transaction stands on, and that is current
-
-	outdated bool // the leader has refused its last request, since a row has left its place
-	renewed  bool // the workspace has the rows at least as new as the query's view
+	chains *rowlocks.Chains // nil while the query reads the workspace that the transaction stands on
 }
 
 // Lock implements exec.Locker.
 func (l *locker) Lock(b *exec.Batch) error {
 	t := l.tx
 	ctx := t.Running()
-	k := &locking{locker: l, Batch: b, ctx: ctx, query: t.stepping, before: len(t.locks.Items()), foundAt: l.found.Index()}
+	k := &locking{locker: l, Batch: b, ctx: ctx, query: t.stepping, before: len(t.locks.Items()), foundAt: l.space.Index}
 	k.back = t.aside()
 	defer func() { k.back() }()
 	if err := cmp.Or(t.makeRoom(), t.ensureWorkspace(ctx)); err != nil {
@@ -102,9 +96,8 @@ func (l *locker) Lock(b *exec.Batch) error {
 	}
 	skips := slices.ContainsFunc(b.Marks, func(m exec.RowMark) bool { return m.Wait == ast.LockWaitSkip })
 	for {
-		if err := k.follow(); err != nil {
-			return err
-		} else if skips {
+		k.follow()
+		if skips {
 			if err := k.revise(); err != nil {
 				return err
 			}
@@ -118,14 +111,6 @@ func (l *locker) Lock(b *exec.Batch) error {
 			return err
 		} else if !stale || t.oneSnapshot() {
 			return k.finish(chosen, skips, stale)
-		}
-		switch outcome, err := k.renewLocked(chosen); {
-		case err != nil:
-			return err
-		case outcome == sqlfsm.Renewed && skips: // Other candidates may have to take their places.
-			continue
-		case outcome != sqlfsm.NotRenewable:
-			return k.finish(chosen, skips, false)
 		}
 		if t.locks.Ranges() > 0 {
 			k.advances++
@@ -146,7 +131,7 @@ var ErrRedefined = errSchemaConflict()
 
 // advance gives the transaction a workspace with the newest state. The query keeps its own.
 func (k *locking) advance() error {
-	if err := k.tx.advanceAmid(k.ctx, k.portal.Plan.Touches); err != nil {
+	if err := k.tx.rebaseAmid(k.ctx); err != nil {
 		return err
 	}
 	return k.checkTables()
@@ -179,7 +164,7 @@ func (k *locking) list() {
 	}
 	for i := 0; t.writes != k.writes && t.space != k.space && i < len(k.rows); i++ {
 		row := k.rows[i]
-		k.own = append(k.own, !row.Changes && (!k.isShared(k.found, row) || t.locks.Covers(locks.Item{Key: row.Key, Mode: locks.ForNoKeyUpdate})))
+		k.own = append(k.own, !row.Changes && (!k.isShared(k.space, row) || t.locks.Covers(locks.Item{Key: row.Key, Mode: locks.ForNoKeyUpdate})))
 	}
 }
 
@@ -199,58 +184,27 @@ func (k *locking) tableOf(row rowlocks.Row) *tableOfRows {
 	return &k.last
 }
 
-// isShared tells whether other transactions see a row of a view.
-func (k *locking) isShared(in overlay.View, row rowlocks.Row) bool {
+// isShared tells whether other transactions see a row of a workspace.
+func (k *locking) isShared(in *space, row rowlocks.Row) bool {
 	return k.tableOf(row).shared && !k.isNew(in, row)
 }
 
-// isNew tells whether the transaction has inserted a row of a view itself.
-func (k *locking) isNew(in overlay.View, row rowlocks.Row) bool {
+// isNew tells whether the transaction has inserted a row of a workspace itself.
+func (k *locking) isNew(in *space, row rowlocks.Row) bool {
 	return in.Numbers(row.Key.Relation, row.Key.Row) || (rowlocks.Scope{Holder: k.tx.locks}).Inserted(k.tableOf(row).relation, row.Key.Row)
 }
 
 // follow finds the rows in the workspace that the transaction stands on, and gives up the locks of the places that they have left.
-func (k *locking) follow() error {
+func (k *locking) follow() {
 	t := k.tx
-	if k.lags() {
-		if err := k.advance(); err != nil {
-			return err
-		}
+	if t.space == k.space {
+		return
 	}
-	if t.space == k.space && k.found.Newer == nil {
-		return nil
-	}
-	k.beginChains()
-	if err := k.reachView(); err != nil {
-		return err
+	if k.chains == nil {
+		k.chains = rowlocks.NewChains(t.node.Store, k.space.Workspace, k.rows, k.portal.byKey.began(k.portal))
 	}
 	k.chains.Follow(t.space.Workspace)
 	k.chains.DropLeft(t.locks, k.before)
-	return nil
-}
-
-// lags tells whether the workspace has passed over a table of the query, as it may do for other statements while the query is open.
-func (k *locking) lags() bool { return k.tx.space.Lagging.HasAny(k.portal.Plan.Touches) }
-
-func (k *locking) beginChains() {
-	if k.chains == nil {
-		k.chains = rowlocks.NewChains(k.tx.node.Store, k.found, k.rows, k.portal.byKey.began(k.portal))
-	}
-}
-
-// reachView sees to it that the workspace has no older versions of the rows than the query's view.
-func (k *locking) reachView() error {
-	if k.renewed {
-		return nil
-	}
-	lacks, err := k.chains.LackedBy(k.portal.Plan.Catalog, k.tx.space.Workspace)
-	if err != nil || !lacks {
-		return err
-	}
-	if done, err := k.renewFound(); done || err != nil {
-		return err
-	}
-	return k.advance()
 }
 
 // sharedRows appends those rows of a candidate that need locks, where they are now.
@@ -261,7 +215,7 @@ func (k *locking) sharedRows(rows []rowlocks.Row, candidate int) []rowlocks.Row 
 			row, there = k.chains.Now(i, k.tx.space.Workspace)
 		}
 		done := row.Changes && k.tableOf(row).covered && !k.tx.oneSnapshot() // nothing is left to ask or to compare
-		if there && !done && k.isShared(overlay.View{Workspace: k.tx.space.Workspace}, row) {
+		if there && !done && k.isShared(k.tx.space, row) {
 			rows = append(rows, row)
 		}
 	}
@@ -354,8 +308,7 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 	if err := t.reachIndex(k.ctx, k.needed); err != nil {
 		return false, err
 	}
-	k.outdated = g.Outcome == locks.Outdated
-	return k.outdated || k.lags() || t.space.Index < k.needed && t.node.Store.Changed(p.Touches, t.space.Index), nil
+	return g.Outcome == locks.Outdated || t.space.Index < k.needed && t.node.Store.Changed(p.Touches, t.space.Index), nil
 }
 
 // revise has the query compute the pending candidates again whose rows are not as it has found them. It drops those that the

@@ -51,11 +51,7 @@ func (t *Transaction) checkNewestKeys(ctx context.Context, p *Portal) error {
 		_, k := p.Plan.Catalog.ConstraintByOID(oid)
 		return k == nil || t.Deferred(k)
 	}
-	if t.shadowConfirms(ctx, p.Plan.Touches) {
-		if t.validation.shadow.space.CheckConstraints(waits) == nil {
-			return nil
-		}
-	} else if t.script.Removals() > validatedRemovalsMax {
+	if t.script.Removals() > validatedRemovalsMax {
 		return nil
 	}
 	return t.onNewestState(ctx, 0, func() error {
@@ -75,14 +71,9 @@ type Writing struct {
 // Execute runs the query of such a write, or a part of it, and gives take its rows. Each is valid for the call.
 func (t *Transaction) Execute(ctx context.Context, p *Portal, w Writing, take func(row []types.Value) error) error {
 	defer t.aside()()
-	defer p.dropView()
 	for {
 		if p.Plan.ForPart > 0 {
-			see := t.viewFor
-			if w.Writer == nil { // the rowids of its result must be those of the workspace
-				see = t.stateFor
-			}
-			if err := cmp.Or(t.prepareLocks(ctx, p.Plan), see(ctx, p)); err != nil {
+			if err := cmp.Or(t.prepareLocks(ctx, p.Plan), t.stateFor(ctx, p)); err != nil {
 				return err
 			}
 		}
@@ -157,7 +148,7 @@ func (t *Transaction) Writes() int { return t.writes }
 
 // FoundPlace is Place for a row of the query that computes a row now, which may read a workspace that the transaction has left.
 func (t *Transaction) FoundPlace(table uint32, rowid int64) int64 {
-	return t.stepping.Execution().View.PlaceOf(table, rowid)
+	return t.spaceOf(t.stepping).PlaceOf(catalog.TablePhysical(table), rowid)
 }
 
 // LastInserted returns the place of the row that Change has just inserted into a table.
@@ -213,7 +204,7 @@ func (t *Transaction) Change(ctx context.Context, p *Portal, of *plan.RowChange,
 
 // writingPart begins the write of such a part.
 func (t *Transaction) writingPart(ctx context.Context, p *Portal) (*writing, error) {
-	if err := cmp.Or(t.makeRoom(), t.protectQueries(ctx, p.Plan), t.ensureWorkspace(ctx)); err != nil {
+	if err := cmp.Or(t.makeRoom(), t.protectQueries(p.Plan), t.ensureWorkspace(ctx)); err != nil {
 		return nil, err
 	}
 	if err := t.keepSequences(); err != nil {

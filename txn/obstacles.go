@@ -228,7 +228,7 @@ func (t *Transaction) AwaitRows(ctx context.Context, p *plans.Plan, waits []lock
 	if stale, err := t.outdated(ctx, g, p); err != nil || !stale {
 		return false, err
 	}
-	return true, t.advanceAmid(ctx, p.Touches)
+	return true, t.rebaseAmid(ctx)
 }
 
 // conflicts tells whether the transaction would succeed if it ran again.

@@ -85,7 +85,7 @@ func (t *Transaction) lockParents(ctx context.Context, constraint uint32, keys [
 		case !stale:
 			return nil
 		}
-		if err := t.advance(ctx, parents); err != nil {
+		if err := t.rebase(ctx); err != nil {
 			return err
 		}
 	}
@@ -94,10 +94,10 @@ func (t *Transaction) lockParents(ctx context.Context, constraint uint32, keys [
 // lacksChanges tells whether the workspace lacks what others did to some tables up to an index.
 func (t *Transaction) lacksChanges(ctx context.Context, index raftlog.Index, tables []uint32) (bool, error) {
 	if index <= t.space.Index {
-		return t.space.Lagging.HasAny(tables), nil
+		return false, nil
 	}
 	err := t.reachIndex(ctx, index)
-	return err == nil && (t.space.Lagging.HasAny(tables) || t.node.Store.Changed(tables, t.space.Index)), err
+	return err == nil && t.node.Store.Changed(tables, t.space.Index), err
 }
 
 // checkParentsStay fails at REPEATABLE READ if others have deleted one of some parents since the snapshot, which a grant has locked. A new

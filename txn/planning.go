@@ -270,7 +270,7 @@ func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
 		if t.repeatableRead() {
 			return t.planForSnapshot(ctx, p)
 		}
-		older := !t.changesSchema() && p.Plan.NewerThan(t.space.Schema) || t.space.lags(p.Plan)
+		older := !t.changesSchema() && p.Plan.NewerThan(t.space.Schema)
 		if !older && (t.admitted == admitted || t.oneSnapshot() || !t.lacks(t.admitted, p.Plan)) {
 			return nil
 		}

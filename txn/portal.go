@@ -14,7 +14,6 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
-	"polyreme/txn/overlay"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
 	"polyreme/txn/script"
@@ -46,7 +45,6 @@ type Portal struct {
 	sets     int           // how many it has then
 
 	line   int          // of these, see Line
-	view   overlay.View // from viewFor until its query starts, where that is laid over a newer snapshot; else zero
 	byKey  *firstLook   // while a write by key runs on a state that may be older than the statement; else nil
 	rivals []locks.Item // that its query has tried to lock last, if the plan is a Rival
 

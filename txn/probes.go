@@ -8,6 +8,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -22,13 +23,12 @@ type Probes struct {
 
 // View is what a transaction sees of the replicated tables that it may have changed. It is valid during the call that gets it.
 type View struct {
+	Store   *sqlfsm.Store
 	Conn    *sqlite.Conn
 	Catalog *catalog.Catalog
 	Tables  []*catalog.Relation
-	// State is the entry up to which Conn has the changes of others. Conn may have some later ones, too.
+	// State is the entry up to which Conn has the changes of others.
 	State raftlog.Index
-	// Lagging are the tables that may lack earlier changes of others.
-	Lagging []uint32
 	// Version is the xmin of the rows that the transaction has written.
 	Version int64
 }
@@ -77,7 +77,7 @@ func (t *Transaction) inspect(ctx context.Context) error {
 		return err
 	}
 	t.inspection = t.node.Probes.Inspect(View{
-		Conn: t.space.Conn, Catalog: cat, Tables: t.writable(cat), State: t.space.Index, Lagging: t.space.Lagging, Version: t.RowVersion(),
+		Conn: t.space.Conn, Catalog: cat, Tables: t.writable(cat), State: t.space.Index, Store: t.node.Store, Version: t.RowVersion(),
 	})
 	return nil
 }

@@ -5,7 +5,6 @@ import (
 
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/exec"
-	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/sqlfsm"
 	"polyreme/txn/script"
@@ -210,24 +209,11 @@ func errSchemaUnstable() error {
 
 // readWorkspace starts a query that sees what the transaction did.
 func (t *Transaction) readWorkspace(ctx context.Context, p *Portal) error {
-	defer p.dropView()
-	if !t.hasChangedRow(p) {
-		if err := t.viewFor(ctx, p); err != nil {
-			return err
-		}
-	} else if err := t.freshPlan(ctx, p); err != nil {
+	if err := t.stateFor(ctx, p); err != nil {
 		return err
 	}
 	_, err := t.resumable(ctx, p)
 	return err
-}
-
-// hasChangedRow tells whether a query reads only one row, by its rowid, which the transaction has changed. Nobody else can have a newer
-// version of that row, so the query need not ask how new its state must be.
-func (t *Transaction) hasChangedRow(p *Portal) bool {
-	rowid := p.Plan.RowID.Of(p.Params)
-	return p.Plan.Simple && rowid.Kind == types.Int && !t.oneSnapshot() && t.hasWorkspace() &&
-		t.changed.Has(sqlfsm.RowID{Relation: p.Plan.ReadsRelations[0], Row: rowid.Int64()})
 }
 
 // readOnce starts a query that calls functions which must not run twice, as one on the newest state may

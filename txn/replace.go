@@ -90,13 +90,13 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	return t.rebase(ctx)
 }
 
-// standOnNewest gives the workspace the newest rows of the tables that go ahead, and no pages that others have changed. The entry will not check
+// standOnNewest gives the workspace the newest rows of the tables that go ahead. The entry will not check
 // the constraints of these tables. So a transaction that has kept one snapshot checks them here, against all that others have committed since.
 func (t *Transaction) standOnNewest(ctx context.Context, tables []uint32) error {
 	if t.oneSnapshot() {
 		tables = slices.Concat(tables, script.Touched(t.script.Steps))
 	}
-	if t.space.imported == 0 && !t.node.Store.Changed(t.existing(tables), t.space.Index) {
+	if !t.node.Store.Changed(t.existing(tables), t.space.Index) {
 		return nil
 	}
 	t.duties.due = false // A deferred key has to hold only after the last step.

@@ -46,8 +46,7 @@ func (t *Transaction) replayOrLose(ctx context.Context) error {
 		t.loseWorkspace()
 		return err
 	}
-	t.state, t.space.imported = t.space.Index, 0
-	t.space.ownSavepoints(0)
+	t.state = t.space.Index
 	return nil
 }
 

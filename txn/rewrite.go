@@ -18,27 +18,6 @@ import (
 // unless the table is large. Where it keeps the rows of the snapshot, a later statement would miss the rows of others, and a volatile default gives
 // other values than it will in the log. Such a table is provisional: the transaction can commit, but must not use its rows.
 
-// numberAsLogged comes before DDL that computes values on the client's node, and names the row of each by its rowid (plan.Statement.Scans). The
-// transaction's own rows must have the rowids that the log will give them, and an import gives them others. So the transaction is rebased.
-// The statement has locked out the writers of its tables, so no later import moves these rows.
-func (c *Client) numberAsLogged(ctx context.Context, p *Portal) error {
-	t, tables := c.tx, p.Plan.Scans
-	if t == nil || tables == nil || p.called || p.Plan.IsLocal() || t.oneSnapshot() {
-		return nil
-	}
-	if err := t.WriteHeldBack(); err != nil || !t.hasWorkspace() {
-		return err
-	}
-	hasOwnRows := slices.ContainsFunc(tables, func(table uint32) bool { return t.firstOwn(table) != 0 })
-	if !hasOwnRows || t.space.imported == 0 && !t.node.Store.Changed(tables, t.space.Index) {
-		return nil
-	}
-	if err := t.keepSequences(); err != nil {
-		return err
-	}
-	return t.rebase(ctx)
-}
-
 // renewRows gives the tables that DDL is about to rewrite their newest rows. outdated tells that one of them keeps older rows.
 func (t *Transaction) renewRows(ctx context.Context, p *Portal) (outdated bool, err error) {
 	if len(p.Plan.Refiled) == 0 || p.Plan.IsLocal() || !t.oneSnapshot() || !t.node.Store.Changed(p.Plan.Refiled, t.space.Index) {

@@ -7,8 +7,6 @@ import (
 
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
-	"polyreme/txn/overlay"
 	"polyreme/txn/script"
 )
 
@@ -25,7 +23,6 @@ type mark struct {
 	locks     int // of rows and tables
 	advisory  int // requests for advisory locks
 	listens   int // LISTEN and UNLISTEN
-	changed   overlay.Mark
 	sequences ownSequences
 	settings  *settings.State // in force
 	base      *settings.State // outside of SET LOCAL
@@ -39,7 +36,7 @@ type mark struct {
 func (t *Transaction) mark() mark {
 	return mark{
 		steps: len(t.script.Steps), locks: len(t.locks.Items()), advisory: len(t.advisoryLocks), listens: len(t.listens), provisional: t.provisional,
-		changed: t.changed.Mark(), sequences: t.sequences, settings: t.settings, base: t.base, constraints: t.constraints, readOnly: t.ReadOnly,
+		sequences: t.sequences, settings: t.settings, base: t.base, constraints: t.constraints, readOnly: t.ReadOnly,
 	}
 }
 
@@ -68,9 +65,6 @@ func (t *Transaction) Savepoint(ctx context.Context, name string) error {
 		return err
 	}
 	if err := t.confirm(ctx); err != nil {
-		return err
-	}
-	if err := t.importAgain(ctx); err != nil {
 		return err
 	}
 	if t.space != nil {
@@ -105,9 +99,7 @@ func (t *Transaction) Release(ctx context.Context, name string) error {
 		if err := t.space.Release(at); err != nil {
 			return err
 		}
-		t.space.ownSavepoints(at)
 	}
-	t.validation.shadow.release(at)
 	t.ReadOnly = t.savepoints[at].mark.readOnly
 	t.savepoints = t.savepoints[:at]
 	return nil
@@ -134,16 +126,8 @@ func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 	}
 	to := t.savepoints[at].mark
 	undone := t.script.Cut(to.steps)
-	t.changed.Cut(to.changed)
-	t.validation.shadow.rollBackTo(at, to.steps, undone)
-	var reached raftlog.Index
-	if t.hasWorkspace() {
-		reached = t.space.Index
-	}
-	t.leaveFork(at)
 	if w := t.space; w != nil { // Else the next statement replays what is left of the script.
 		err := w.RollbackTo(at)
-		w.reached = max(w.reached, reached)
 		if err == nil && script.Deferred(undone) && !script.Deferred(t.script.Steps) {
 			err = w.CheckAtOnce()
 		}

@@ -100,7 +100,7 @@ func (t *Transaction) spillsAtOnce(changes sqlfsm.Changes) bool {
 // makeRoom comes before a step. It refuses that where what cannot go to a file has all the memory that it may.
 func (t *Transaction) makeRoom() error {
 	if t.script.Grown() > t.stepsBytes() {
-		marks := []*int{&t.validation.shadow.steps}
+		var marks []*int
 		for i := range t.savepoints {
 			marks = append(marks, &t.savepoints[i].mark.steps)
 		}

@@ -13,8 +13,7 @@ import (
 //
 // At READ COMMITTED PostgreSQL gives each statement a snapshot of its own. Here the workspace stands on one state. That state is stale
 // for a statement if a table that the statement touches has changed in what was acknowledged before: the leader tells how far that goes.
-// The statement then reads the workspace laid over the newest snapshot (package overlay), or the workspace gets that state (advance.go),
-// whichever is cheaper. A write by key waits only for changes of the schema and of privileges, since the locks of its rows tell the
+// The transaction is rebased then (replay.go). A write by key waits only for changes of the schema and of privileges, since the locks of its rows tell the
 // rest (bykey.go). At the other levels the state stays.
 
 // stateFor has the workspace stand on a state that the statement of p may see, and p planned for it.
@@ -43,7 +42,7 @@ func (t *Transaction) staleFor(ctx context.Context, p *plans.Plan) (stale bool, 
 // takeState is stateFor once it is known whether the state of the workspace is too old.
 func (t *Transaction) takeState(ctx context.Context, p *Portal, stale bool) (err error) {
 	if stale {
-		err = t.advance(ctx, p.Plan.Touches)
+		err = t.rebase(ctx)
 	} else {
 		err = t.ensureWorkspace(ctx)
 	}
@@ -82,9 +81,6 @@ func (t *Transaction) behind(ctx context.Context, p *plans.Plan) (bool, error) {
 // statement touches.
 func (t *Transaction) outdated(ctx context.Context, g locks.Grant, p *plans.Plan) (bool, error) {
 	index := t.lastHeld(g)
-	if p.Rekeys && !t.oneSnapshot() { // It may have had the locks since it renewed its rows, and has to know all that refer to them.
-		index = max(index, t.index)
-	}
 	if index <= t.space.Index {
 		return false, nil
 	}
@@ -104,7 +100,7 @@ func (t *Transaction) lastHeld(g locks.Grant) raftlog.Index {
 // lacks tells whether a statement might see something else in the state at an index, which this node has,
 // than in that of the workspace.
 func (t *Transaction) lacks(index raftlog.Index, p *plans.Plan) bool {
-	return t.space.lags(p) || t.space.Index < index && (p.Effects.Has(effect.SequenceRows|effect.ReadsByCalls) || t.node.Store.Changed(p.Touches, t.space.Index))
+	return t.space.Index < index && (p.Effects.Has(effect.SequenceRows|effect.ReadsByCalls) || t.node.Store.Changed(p.Touches, t.space.Index))
 }
 
 // ensureWorkspace gives the transaction a workspace with all its changes, unless it has one.
@@ -141,6 +137,14 @@ func (t *Transaction) rebase(ctx context.Context) (err error) {
 		return err
 	}
 	return t.replayOrLose(ctx)
+}
+
+// rebaseAmid is rebase for a statement that is under way.
+func (t *Transaction) rebaseAmid(ctx context.Context) error {
+	if err := t.keepSequences(); err != nil {
+		return err
+	}
+	return t.rebase(ctx)
 }
 
 // takeSnapshot has the transaction see one state.

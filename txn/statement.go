@@ -44,9 +44,6 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 		return result, err
 	}
 	st := t.statementStep(p)
-	if !st.Local() {
-		t.changed.NoteStatement()
-	}
 	t.equipLog(st)
 	t.space.Conn.SpillTo(t.maintenanceSpace())
 	t.space.BeginStatement()
@@ -57,9 +54,6 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	}
 	if outdated {
 		t.noteProvisional(p.Plan)
-	}
-	for i := 0; !st.Local() && i < len(st.Operations); i++ {
-		t.changed.NoteWork(st.Operations[i].Took.Rows)
 	}
 	if t.script.Push(st); p.Plan.Fill == nil {
 		return result, nil
@@ -76,11 +70,6 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	}
 	if err == nil {
 		t.push(rows)
-	}
-	if err == nil && rows.Local() {
-		t.localRows += result.Changed
-	} else if err == nil {
-		t.changed.NoteWork(result.Changed)
 	}
 	return result, err
 }

@@ -8,7 +8,6 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/raftlog"
-	"polyreme/txn/overlay"
 	"polyreme/txn/script"
 )
 
@@ -197,7 +196,7 @@ func (t *Transaction) commitFlushed(ctx context.Context) error {
 		}
 		t.closeSpace()
 		t.script.Close()
-		t.script, t.changed = script.Script{}, overlay.Changes{}
+		t.script = script.Script{}
 		t.locks.Cut(before)
 	}
 }

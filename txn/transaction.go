@@ -13,7 +13,6 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/notify"
 	"polyreme/sqlfsm"
-	"polyreme/txn/overlay"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
@@ -48,8 +47,6 @@ type Transaction struct {
 	xact    int64           // its id, 0 for none
 
 	script      script.Script
-	changed     overlay.Changes // the rows of the script
-	localRows   int64           // how many rows of local tables the script has changed, or had before a ROLLBACK TO
 	savepoints  []savepoint
 	held        []heldWrite         // the last steps of the script, which have not run yet
 	current     *script.Step        // that runs now, or nil
@@ -71,11 +68,9 @@ type Transaction struct {
 	seen        seen
 	provisional []uint32  // tables and sequences (rewrite.go)
 	awaitedRow  locks.Key // the last row that its write has waited for: FOR KEY SHARE, or while another had only locked it
-	// hasRetried tells that a write has had to run again on a newer state.
-	hasRetried bool
-	validation validation
-	reads      heldReads
-	hot        hotRows
+	validation  validation
+	reads       heldReads
+	hot         hotRows
 
 	created []plan.OnCommit // script.Created, from the begin of COMMIT on
 	sealed  sealed          // likewise

@@ -15,14 +15,12 @@ import (
 //
 // A transaction with one snapshot does not see that others have changed its rows or taken its keys (Berenson and others, A Critique of
 // ANSI SQL Isolation Levels, 1995). The log would refuse its entry, but PostgreSQL reports such a conflict at the statement. So when a
-// grant shows that the snapshot is stale, the transaction tries its script on the newest state, in a second workspace. A long transaction
-// keeps that workspace for the next time (shadow.go).
+// grant shows that the snapshot is stale, the transaction tries its script on the newest state, in a second workspace.
 
 // validation is what a transaction knows of its early validations.
 type validation struct {
-	due    bool          // The transaction has locked rows that others may have changed since its snapshot.
-	spent  time.Duration // All runs of the whole script have taken this long.
-	shadow shadow
+	due   bool          // The transaction has locked rows that others may have changed since its snapshot.
+	spent time.Duration // All runs of the whole script have taken this long.
 }
 
 // Runs of the whole script may take validationFree, and validationShare times as long as the rest of the transaction. Each step that takes rows out of
@@ -40,9 +38,7 @@ func (t *Transaction) validateEarly(ctx context.Context) error {
 
 // validateKeeping is validateEarly, but the transaction holds only its first so many locks while it waits for others.
 func (t *Transaction) validateKeeping(ctx context.Context, keeps int) error {
-	if t.validation.due = false; t.shadowConfirms(ctx, nil) {
-		return nil
-	}
+	t.validation.due = false
 	began := t.node.Now()
 	lasted := time.Duration(raftlog.Microseconds(began)-t.moment.Time) * time.Microsecond
 	if t.validation.spent > validationFree+validationShare*(lasted-t.validation.spent) {
@@ -88,7 +84,7 @@ func (o obstructed) Unwrap() error { return o.error }
 // It does not hold its locks after the first so many while it waits.
 func (t *Transaction) tryUnobstructed(ctx context.Context, keeps int) error {
 	for round := 0; ; round++ {
-		err := t.onNewestState(ctx, 0, t.keepAsShadow)
+		err := t.tryNewestState(ctx, 0)
 		o, ok := errors.AsType[obstructed](err)
 		if !ok || round == clearingsMax {
 			return err

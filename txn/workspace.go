@@ -12,7 +12,6 @@ import (
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
-	"polyreme/txn/overlay"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
 	"polyreme/txn/script"
@@ -24,14 +23,9 @@ type space struct {
 	sequences builtin.Sequences  // the workspace's own
 	under     environment        // that its functions answer by; the session's has only settings
 	catalog   *catalog.Catalog   // of its state without the transaction's DDL; nil before it is needed
-	imported  int                // rows of others, since it has got its state (advance.go)
-	reached   raftlog.Index      // the newest state that it had before a ROLLBACK TO
 	adopted   int                // seen.adopted when it was opened
 	locals    script.Locals      // that it has, once it is left
 	open      []*resultset.Query // that read it
-	forkedAt  int                // so many of the transaction's savepoints are older than the workspace, which cannot go back to them
-	parent    *space             // an earlier workspace that can go back to the newest of these, or nil
-	kept      bool               // it is such a parent
 	// left tells that the transaction has gone on to another one, and it ends with its last query. lost
 	// tells that SQLite has undone all that was in it.
 	left, lost bool
@@ -59,9 +53,9 @@ func (s *space) close() {
 	s.Close()
 }
 
-// closeIfUnused ends a workspace that the transaction has left, unless a query or a savepoint needs it.
+// closeIfUnused ends a workspace that the transaction has left, unless a query needs it.
 func (s *space) closeIfUnused() {
-	if s.left && !s.kept && len(s.open) == 0 {
+	if s.left && len(s.open) == 0 {
 		s.Close()
 	}
 }
@@ -95,7 +89,6 @@ func (t *Transaction) closeSpace() {
 		return
 	}
 	s.left, s.locals = true, t.script.Locals()
-	s.dropParent()
 	if s.closeIfUnused(); len(s.open) > 0 {
 		t.left = append(slices.DeleteFunc(t.left, func(other *space) bool { return len(other.open) == 0 }), s)
 	}
@@ -104,7 +97,6 @@ func (t *Transaction) closeSpace() {
 // closeAll ends all workspaces of the transaction, and their queries.
 func (t *Transaction) closeAll() {
 	t.closeSpace()
-	t.validation.shadow.drop()
 	for _, s := range t.left {
 		s.close()
 	}
@@ -192,10 +184,7 @@ func (t *Transaction) query(ctx context.Context, p *Portal, host exec.Host) (*re
 	if err != nil {
 		return nil, err
 	}
-	if e := rows.Execution(); e != nil {
-		e.View = t.viewOf(p)
-		rows.Reader, p.view = e.View.Newer, overlay.View{}
-	}
+	rows.WorkspaceState = s.Index
 	rows.Closed = func() {
 		s.open = slices.DeleteFunc(s.open, func(other *resultset.Query) bool { return other == rows })
 		s.closeIfUnused()
@@ -223,7 +212,7 @@ func (t *Transaction) resumable(ctx context.Context, p *Portal) (*resultset.Quer
 // hostOf returns that of a query which is about to start in the workspace, and writes nothing.
 func (t *Transaction) hostOf(p *Portal) (host exec.Host) {
 	if p.Plan.LocksRows() {
-		host.Locker = &locker{tx: t, portal: p, space: t.space, found: t.viewOf(p), writes: t.writes}
+		host.Locker = &locker{tx: t, portal: p, space: t.space, writes: t.writes}
 	}
 	return host
 }
@@ -277,12 +266,13 @@ func (t *Transaction) spaceOf(q *resultset.Query) *space {
 	return nil
 }
 
-// protectQueries leaves the workspace to its queries, if they would see a write.
-func (t *Transaction) protectQueries(ctx context.Context, p *plans.Plan) error {
+// protectQueries leaves the workspace to its queries, if they would see a write. The script then runs again in another one.
+func (t *Transaction) protectQueries(p *plans.Plan) error {
 	if !t.hasWorkspace() || !t.space.disturbs(p) {
 		return nil
 	}
-	return t.fork(ctx)
+	defer t.closeSpace()
+	return t.keepSequences()
 }
 
 // workspaceFailed gives the reason of a failure in the workspace, which is

@@ -49,9 +49,6 @@ func (c *Client) Write(ctx context.Context, p *Portal, last bool, hold func() An
 		return result, false, err
 	}
 	c.audit(p)
-	if err := c.numberAsLogged(ctx, p); err != nil {
-		return result, false, err
-	}
 	if err := c.callFirst(ctx, p); err != nil {
 		return result, false, err
 	}
@@ -146,11 +143,10 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 		return result, err
 	}
 	defer t.startIdleTimer()
-	if err := cmp.Or(t.prepareLocks(ctx, p.Plan), t.protectQueries(ctx, p.Plan)); err != nil {
+	if err := cmp.Or(t.prepareLocks(ctx, p.Plan), t.protectQueries(p.Plan)); err != nil {
 		return result, err
 	}
-	defer p.dropView()
-	if err := t.viewFor(ctx, p); err != nil {
+	if err := t.stateFor(ctx, p); err != nil {
 		return result, err
 	}
 	if t.awaitedRow = (locks.Key{}); p.Plan.Target != 0 {

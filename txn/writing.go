@@ -7,13 +7,11 @@ import (
 	"slices"
 
 	"polyreme/locks"
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/sequence"
 	"polyreme/sqlfsm"
-	"polyreme/txn/overlay"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
@@ -26,7 +24,7 @@ import (
 //	record   SQLite stores the rows in the workspace, and reports what has changed (record.go)
 //	lock     rowlocks.Finder names the locks, and their grant tells whether the workspace is stale
 //	finish   if it is not, the changes become a step of the script
-//	advance  if it is, the run is rolled back (attempt.go), and the next one has a newer state
+//	advance  if it is, the transaction is rebased without the run, and the next one has a newer state
 //
 // A transaction with one snapshot cannot advance. It finishes on the stale state, and is validated against the newest (validate.go).
 
@@ -51,10 +49,10 @@ type writing struct {
 
 // writeRun is what one run of a write has found. The next run begins with a new one.
 type writeRun struct {
-	changes   sqlfsm.Changes   // all changes, or those after the last part that was spilled
-	parts     *overlay.Changes // the rows of the spilled parts; nil if there are none
-	finder    rowlocks.Finder  // has the locks of both
-	obstacles []locks.Item     // the rows that have made the run fail
+	changes   sqlfsm.Changes  // all changes, or those after the last part that was spilled
+	parted    bool            // some parts were spilled
+	finder    rowlocks.Finder // has the locks of both
+	obstacles []locks.Item    // the rows that have made the run fail
 	state     freshness
 }
 
@@ -107,13 +105,9 @@ func (w *writing) run(ctx context.Context) (result raftlog.StatementResult, err 
 // next run.
 func (w *writing) runOnce(ctx context.Context) (result raftlog.StatementResult, done bool, err error) {
 	t := w.tx
-	attempt, err := t.beginAttempt(w.expectsRetry())
-	if err != nil {
-		return result, false, err
-	}
 	result, failure := w.record(ctx)
 	if failure != nil && (t.space == nil || !dependsOnData(failure)) {
-		return result, false, cmp.Or(failure, attempt.keep())
+		return result, false, failure
 	}
 	if failure != nil {
 		w.last.state, err = w.catchUp(ctx)
@@ -122,18 +116,12 @@ func (w *writing) runOnce(ctx context.Context) (result raftlog.StatementResult, 
 		w.last.state, err = w.lock(ctx, failure)
 	}
 	if err == nil && w.last.state != stateFresh && !t.oneSnapshot() {
-		done, err = w.advance(ctx, attempt, failure == nil && w.mayKeepChanges())
+		done, err = w.advance(ctx, failure == nil && w.mayKeepChanges())
 		return result, done, err
-	} else if err = cmp.Or(err, failure, attempt.keep()); err != nil {
+	} else if err = cmp.Or(err, failure); err != nil {
 		return result, false, err
 	}
 	return result, true, w.finish(ctx)
-}
-
-// expectsRetry tells whether a savepoint before the run pays. Without one, a stale run costs a rebase.
-func (w *writing) expectsRetry() bool {
-	t := w.tx
-	return t.hasRetried && t.mayImport() && t.isLong() && !w.portal.Continues
 }
 
 // mayKeepChanges tells whether the changes that the write has made are to be tried on a newer state. Otherwise it stores its rows again there.
@@ -142,7 +130,7 @@ func (w *writing) mayKeepChanges() bool {
 	if w.last.state == stateOutdated || len(w.last.changes.Tables) == 0 || w.tx.Dangles() {
 		return false
 	} else if p.Upserts() { // the rows that were in its way may not be any more
-		return len(w.last.changes.Rivals) == 0 && w.last.parts == nil
+		return len(w.last.changes.Rivals) == 0 && !w.last.parted
 	}
 	return p.Volatile // the defaults of COPY would be computed anew
 }
@@ -156,8 +144,7 @@ func (w *writing) record(ctx context.Context) (result raftlog.StatementResult, e
 		t.space.Conn.PostponeKeys()
 	}
 	result, w.last.changes, err = t.recordRows(ctx, w.step, w.source(), func(part sqlfsm.Changes) error {
-		w.last.parts = cmp.Or(w.last.parts, new(overlay.Changes))
-		w.last.parts.Note(part)
+		w.last.parted = true
 		return cmp.Or(w.last.finder.Part(part), t.spillRows(w.step, part))
 	})
 	if err == nil && w.portal.Continues {
@@ -283,10 +270,7 @@ func (w *writing) keepOrder(items []locks.Item) {
 // done ends a write that has become a step. From now on, writers of a conflicting key wait for this transaction.
 func (w *writing) done(ctx context.Context) error {
 	if w.step.Local() {
-		w.tx.localRows += w.step.Weights()[catalog.TablePhysical(w.step.Tables[0])].Rows()
 		return nil
-	} else if w.tx.changed.Note(w.last.changes); w.last.parts != nil {
-		w.tx.changed.Join(w.last.parts)
 	}
 	if p := w.portal.Plan; p.NamesCtid { // RETURNING may show those of the new rows.
 		w.tx.noteCtids(p.Target)
@@ -300,19 +284,14 @@ func (w *writing) done(ctx context.Context) error {
 
 // advance rolls the run back, and gives the workspace the newest state. With keeps, the recorded changes are tried on that state, and
 // the write is done if they fit.
-func (w *writing) advance(ctx context.Context, a attempt, keeps bool) (done bool, err error) {
+func (w *writing) advance(ctx context.Context, keeps bool) (done bool, err error) {
 	t, made, was := w.tx, *w.step, w.tx.space.Index
 	if keeps {
 		if err := t.takeRows(&made, w.last.changes); err != nil {
 			return false, err
 		}
 	}
-	if t.hasRetried = true; !a.hasSavepoint() {
-		err = t.rebase(ctx)
-	} else if err = a.rollBack(); err == nil {
-		err = t.advance(ctx, w.portal.Plan.Touches)
-	}
-	if err != nil {
+	if err := t.rebase(ctx); err != nil {
 		return false, err
 	}
 	if err := t.freshPlan(ctx, w.portal); err != nil {

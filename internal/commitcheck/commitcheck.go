@@ -4,7 +4,7 @@
 // Read takes the rows of the written tables as the session sees them when COMMIT begins. Compare takes the same tables from the
 // state that the entry has made. The two must have the same rows with the same versions, in any order and under any rowids. Only
 // the rows that others have changed since the state of the transaction are left out, unless the transaction has written them
-// afterwards. Where the node does not know which rows these are, only the rows with the transaction's own version are compared.
+// afterwards.
 //
 // Compare also checks each index of these tables against its table.
 package commitcheck
@@ -14,7 +14,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,7 +29,6 @@ import (
 // Seen is what a transaction saw of the tables that it may have changed.
 type Seen struct {
 	state   raftlog.Index
-	lagging []uint32
 	version int64
 	catalog *catalog.Catalog
 	tables  []table
@@ -41,6 +39,7 @@ type table struct {
 	*catalog.Relation
 	query string
 	rows  []row
+	base  map[int64]string // the rows of the state without the changes of the transaction
 }
 
 // row is a row of a table or of an inverted index.
@@ -52,7 +51,15 @@ type row struct {
 
 // Read takes the rows of a view.
 func Read(v txn.View) (*Seen, error) {
-	s := &Seen{state: v.State, lagging: slices.Clone(v.Lagging), version: v.Version, catalog: v.Catalog}
+	s := &Seen{state: v.State, version: v.Version, catalog: v.Catalog}
+	if len(v.Tables) == 0 {
+		return s, nil
+	}
+	state, err := v.Store.Workspace(context.Background(), sqlfsm.WorkspaceConfig{At: &sqlfsm.Reader{Conn: v.Conn, Index: v.State}})
+	if err != nil {
+		return nil, err
+	}
+	defer state.Close()
 	for _, r := range v.Tables {
 		query, err := queryOf(v.Conn, r)
 		if err != nil {
@@ -62,7 +69,11 @@ func Read(v txn.View) (*Seen, error) {
 		if err != nil {
 			return nil, fmt.Errorf("the session cannot read table %s: %w", r.Name, err)
 		}
-		s.tables = append(s.tables, table{r, query, rows})
+		base, err := committedRows(state.Conn, r)
+		if err != nil {
+			return nil, err
+		}
+		s.tables = append(s.tables, table{r, query, rows, base})
 	}
 	return s, nil
 }
@@ -107,25 +118,47 @@ func readRows(conn *sqlite.Conn, query string) (rows []row, err error) {
 	}
 }
 
-// Others is what other transactions have changed between the state that a transaction saw and its entry.
-type Others struct {
-	rows     map[sqlfsm.RowID]bool
-	unlisted []uint32 // the tables of which any row may have changed
-}
+// Others are the rows that other transactions have changed between the state that a transaction saw and its entry.
+type Others map[sqlfsm.RowID]bool
 
 // Others is to be called just before a store applies the entry.
-func (s *Seen) Others(store *sqlfsm.Store) Others {
-	delta, known := store.ChangedRows(s.state, func(uint32) int { return math.MaxInt })
-	o := Others{rows: map[sqlfsm.RowID]bool{}, unlisted: slices.Concat(s.lagging, delta.Unlisted)}
-	for _, id := range delta.Rows {
-		o.rows[id] = true
+func (s *Seen) Others(store *sqlfsm.Store) (Others, error) {
+	changed := slices.DeleteFunc(slices.Clone(s.tables), func(t table) bool { return !store.Changed([]uint32{t.OID}, s.state) })
+	if len(changed) == 0 {
+		return nil, nil
 	}
-	for _, t := range s.tables {
-		if !known && store.Changed([]uint32{t.OID}, s.state) {
-			o.unlisted = append(o.unlisted, t.OID)
+	newest, err := store.Workspace(context.Background(), sqlfsm.WorkspaceConfig{})
+	if err != nil {
+		return nil, err
+	}
+	defer newest.Close()
+	others := Others{}
+	for _, t := range changed {
+		now, err := committedRows(newest.Conn, t.Relation)
+		if err != nil {
+			return nil, err
+		}
+		for _, rows := range []map[int64]string{t.base, now} {
+			for id := range rows {
+				others[sqlfsm.RowID{Relation: t.OID, Row: id}] = t.base[id] != now[id]
+			}
 		}
 	}
-	return o
+	return others, nil
+}
+
+// committedRows returns the values of all rows by their rowids. The state may lack the table, or have it with other columns.
+// A rewrite of the table counts as a change of each row.
+func committedRows(conn *sqlite.Conn, r *catalog.Relation) (map[int64]string, error) {
+	if there, err := conn.HasTable(r.Physical); !there {
+		return nil, err
+	}
+	rows, err := readRows(conn, fmt.Sprintf("SELECT rowid, (SELECT relfilenode FROM pg_class WHERE oid = %d), * FROM %s", r.OID, r.Physical))
+	byID := make(map[int64]string, len(rows))
+	for _, row := range rows {
+		byID[row.id] = row.values
+	}
+	return byID, err
 }
 
 // Compare is to be called just after the store has applied the entry. It describes the first difference.
@@ -145,9 +178,8 @@ func (s *Seen) Compare(store *sqlfsm.Store, others Others) error {
 		if err != nil {
 			return fmt.Errorf("table %s is not stored as the session saw it: %w", t.Name, err)
 		}
-		unlisted := slices.Contains(others.unlisted, t.OID)
 		uncertain := func(r row) bool {
-			return r.version != s.version && (unlisted || others.rows[sqlfsm.RowID{Relation: t.OID, Row: r.id}])
+			return r.version != s.version && others[sqlfsm.RowID{Relation: t.OID, Row: r.id}]
 		}
 		// In a table without versions, a new row of the transaction is uncertain on one side if others have taken its rowid.
 		lost, _ := differ(slices.DeleteFunc(slices.Clone(t.rows), uncertain), rows)

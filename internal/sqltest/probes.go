@@ -1,6 +1,7 @@
 package sqltest
 
 import (
+	"cmp"
 	"context"
 	"testing"
 
@@ -75,11 +76,11 @@ func (i *inspection) begin() (applied func(raftlog.Result)) {
 	if err != nil {
 		return func(raftlog.Result) { i.failure = err }
 	}
-	others := i.seen.Others(file.Store)
+	others, err := i.seen.Others(file.Store)
 	return func(result raftlog.Result) {
 		defer file.Release()
 		if result.Status == raftlog.Applied {
-			i.compared, i.failure = true, i.seen.Compare(file.Store, others)
+			i.compared, i.failure = true, cmp.Or(err, i.seen.Compare(file.Store, others))
 		}
 	}
 }

@@ -72,18 +72,16 @@ func (p *Pages) Draft() *Draft { return &Draft{of: p, written: map[uint32]uint32
 // MemoryBytes is how much of the draft's file may be in memory.
 func (d *Draft) MemoryBytes() int64 { return int64(d.of.memoryMax) * int64(d.of.pageBytes) }
 
-// Clone begins another draft with the content of one that is not sealed. The result has to be discarded also after an error.
-func (d *Draft) Clone() (*Draft, error) {
-	clone, data := d.of.Draft(), make([]byte, d.of.pageBytes)
-	for page := range d.written { // in any order: each for itself
-		if err := d.Read(page, 0, data); err != nil {
-			return clone, err
-		} else if err := clone.Write(page, data); err != nil {
-			return clone, err
-		}
+// Len is how many pages were written to the draft, which may be nil.
+func (d *Draft) Len() int {
+	if d == nil {
+		return 0
 	}
-	return clone, nil
+	return len(d.written)
 }
+
+// Has tells whether a page is among them.
+func (d *Draft) Has(page uint32) bool { return d.written[page] != 0 }
 
 func (d *Draft) slotOf(page uint32) uint32 {
 	for at := d; at != nil; at = at.under {

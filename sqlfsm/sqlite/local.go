@@ -48,36 +48,18 @@ func (c *Conn) HasLocal() bool { return c.local.draft != nil }
 // AttachLocal gives the workspace a draft of some pages as its local database, until its transaction ends. After an error the workspace can
 // only be ended.
 func (o *Overlay) AttachLocal(pages *spill.Pages) error {
-	return o.attachLocal(pages.Draft(), pages.Count())
-}
-
-// inheritLocal attaches a copy of another connection's local database.
-func (o *Overlay) inheritLocal(from *Conn) error {
-	draft, err := from.local.draft.Clone()
-	if err == nil {
-		err = from.writeLocal(draft)
-	}
-	if err != nil {
-		draft.Discard()
-		return err
-	}
-	return o.attachLocal(draft, from.localPager().FdbSize)
-}
-
-func (o *Overlay) attachLocal(draft *spill.Draft, count uint32) error {
 	c, l := o.conn, &o.conn.local
 	if err := c.openLocal(); err != nil {
-		draft.Discard()
 		return err
 	}
-	l.draft, l.count = draft, count
+	l.draft, l.count = pages.Draft(), pages.Count()
 	if l.methods == 0 {
 		l.methods, l.generation = c.localMethods(), math.MinInt32
 	}
 	pager, own := c.localPager(), c.database(localPlace)
 	at[lib.Tsqlite3_file](pager.Ffd).FpMethods = l.methods // SQLite would create a file when it first needs one
 	pager.FdbSize, pager.FdbFileSize = l.count, l.count
-	setCacheSize(c.tls, own.FpBt, -int32(min(draft.MemoryBytes()>>10, math.MaxInt32)))
+	setCacheSize(c.tls, own.FpBt, -int32(min(l.draft.MemoryBytes()>>10, math.MaxInt32)))
 	schema := at[lib.TSchema](own.FpSchema)
 	schema.Fcache_size, schema.FiGeneration = c.schema.parsed().Fcache_size, l.generation
 	at[lib.Tsqlite3](c.db).FmDbFlags &^= lib.DBFLAG_SchemaKnownOk
@@ -236,4 +218,13 @@ func (c *Conn) detachLocal() {
 	closeTree(c.tls, own.FpBt)
 	own.FpBt, own.FpSchema, c.local.draft = 0, 0, nil
 	dropClosedDatabases(c.tls, c.db)
+}
+
+// dirtyPages yields the changed pages in the cache of a pager.
+func dirtyPages(pager *lib.TPager) func(yield func(*lib.TPgHdr) bool) {
+	return func(yield func(*lib.TPgHdr) bool) {
+		for p := at[lib.TPCache](pager.FpPCache).FpDirty; p != 0 && yield(at[lib.TPgHdr](p)); {
+			p = at[lib.TPgHdr](p).FpDirtyNext
+		}
+	}
 }

@@ -1,8 +1,6 @@
 package sqlite
 
 import (
-	"math"
-
 	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
 
@@ -24,12 +22,12 @@ type overflow struct {
 	space *spill.Space // nil: all pages stay in memory
 	limit int64
 	grown bool
-	// stored has the changed pages that the cache has given away, and those from before the workspace became a fork (fork.go).
-	stored  *spill.PageSet
+	// stored has the changed pages that the cache has given away. It is a draft of file. Both are nil until the workspace has grown.
+	stored  *spill.Draft
+	file    *spill.Pages
 	failure error // of their file, or of the journal
 
-	usual    uintptr // the pager's own getter, while get has its place; else 0
-	diverted uintptr // get, once it has been needed
+	usual uintptr // the pager's own getter, while get has its place; else 0
 }
 
 // OverflowTo has the changed pages beyond about so many bytes go to a space. With nil they all stay in memory.
@@ -51,7 +49,7 @@ func (o *Overlay) stress(tls *libc.TLS, _, page uintptr) int32 {
 		o.grow()
 	case p.FpDirtyPrev == 0 && p.FpDirtyNext == 0: // without any changed page SQLite reads long values straight from its file
 	default:
-		if err := o.store(p); err != nil {
+		if err := o.stored.Write(p.Fpgno, view(p.FpData, PageSize)); err != nil {
 			o.failure = err
 			o.conn.FailLater(err)
 		} else {
@@ -73,26 +71,9 @@ func (o *Overlay) grow() {
 		journal := at[lib.TMemJournal](pager.Fsjfd)
 		journal.FnSpill, journal.FpVfs = 1, c.temporary.vfs
 	}
-	o.divert()
-}
-
-// divert has the pager get its pages by get.
-func (o *Overlay) divert() {
-	if o.diverted == 0 {
-		o.diverted = kept(o.conn, getter(o.get))
-	}
-	if pager := mainPager(o.conn); o.usual == 0 {
-		o.usual, pager.FxGet = pager.FxGet, o.diverted
-	}
-}
-
-// endDiversion follows the end of the transaction.
-func (o *Overlay) endDiversion() {
-	if o.usual != 0 && !o.grown {
-		o.forgetInherited()
-		o.stored.Close()
-		mainPager(o.conn).FxGet, o.usual, o.stored = o.usual, 0, nil
-	}
+	o.file = o.space.NewPages(PageSize, 0)
+	o.stored = o.file.Draft()
+	o.usual, pager.FxGet = pager.FxGet, kept(c, getter(o.get))
 }
 
 func (o *Overlay) get(tls *libc.TLS, pager uintptr, page uint32, into uintptr, flags int32) int32 {
@@ -104,20 +85,6 @@ func (o *Overlay) get(tls *libc.TLS, pager uintptr, page uint32, into uintptr, f
 
 // getter is xGet of a pager.
 type getter = func(tls *libc.TLS, pager uintptr, page uint32, into uintptr, flags int32) int32
-
-// storedShare is the part of the limit that stored pages may take in memory. With it a short transaction forks without a file.
-const storedShare = 16
-
-func (o *Overlay) store(p *lib.TPgHdr) error {
-	if o.stored == nil {
-		memory := o.limit / storedShare
-		if o.space == nil {
-			memory = math.MaxInt64
-		}
-		o.stored = o.space.NewPageSet(PageSize, memory)
-	}
-	return o.stored.Write(p.Fpgno, view(p.FpData, PageSize))
-}
 
 // fetch is getPageNormal of pager.c for a stored page.
 func (o *Overlay) fetch(tls *libc.TLS, pager uintptr, page uint32, into uintptr) int32 {
@@ -134,7 +101,7 @@ func (o *Overlay) fetch(tls *libc.TLS, pager uintptr, page uint32, into uintptr)
 		return lib.SQLITE_OK
 	}
 	p.FpPager = pager
-	err := o.stored.Read(page, view(p.FpData, PageSize))
+	err := o.stored.Read(page, 0, view(p.FpData, PageSize))
 	if err == nil {
 		return lib.SQLITE_OK
 	}

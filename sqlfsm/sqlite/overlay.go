@@ -206,7 +206,6 @@ func (o *Overlay) End() error {
 	c := o.conn
 	c.dropKeys()
 	defer c.detachLocal()
-	defer o.endDiversion()
 	if c.local.draft.Discard(); c.HasLocal() && c.config.Schema != nil && len(c.schema.altered) == 0 {
 		at[lib.Tsqlite3](c.db).FmDbFlags &^= lib.DBFLAG_SchemaChange // The main schema is as it was parsed.
 	}
@@ -319,7 +318,7 @@ func (o *Overlay) reserve(stale bool) error {
 // free gives back what a closed connection has had.
 func (o *Overlay) free() {
 	o.conn.local.draft.Discard()
-	o.stored.Close()
+	o.file.Close()
 	libc.Xfree(o.conn.tls, o.memory)
 }
 

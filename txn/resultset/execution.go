@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/types"
 	"polyreme/sqlfsm/sqlite"
-	"polyreme/txn/overlay"
 )
 
 // Execution is a run of the executor over the trees of a connection. It implements Statement.
@@ -23,10 +22,6 @@ type Execution struct {
 	tell    func(*sqlite.Usage)
 	reading *sqlite.Reading // nil before the first step, and for a query that reads nothing of the database
 	run     *exec.Run       // nil before the first step
-
-	// View is what a query in a workspace reads. It is set before the first step.
-	View  overlay.View
-	newer *sqlite.Reading // of View.Newer, or nil
 }
 
 // NewExecution returns one that has not begun. env is that of the connection's functions. At its end tell is told how it has used the trees.
@@ -60,11 +55,8 @@ func (e *Execution) begin() (_ storage.Snapshot, err error) {
 	if !e.query.Stored {
 		return noTrees{}, e.conn.Interrupted()
 	}
-	if e.reading, err = e.conn.BeginReading(); err != nil || e.View.Newer == nil {
-		return e.reading, err
-	}
-	e.newer, err = e.View.Newer.Conn.BeginReading()
-	return e.View.Merge(e.reading, e.newer), err
+	e.reading, err = e.conn.BeginReading()
+	return e.reading, err
 }
 
 // Plan is what it runs.
@@ -100,10 +92,7 @@ func (e *Execution) Release() {
 	if e.run != nil {
 		e.run.Close()
 	}
-	if e.newer != nil {
-		e.newer.End(e.tell)
-		e.reading.End(nil)
-	} else if e.reading != nil {
+	if e.reading != nil {
 		e.reading.End(e.tell)
 	}
 }

@@ -56,20 +56,22 @@ type Statement interface {
 type Query struct {
 	stmt     Statement
 	conn     *sqlite.Conn
-	Reader   *sqlfsm.Reader                // released at the end when set
-	Closed   func()                        // called at the end, of one that reads a workspace; or nil
-	Env      *builtin.Env                  // of its functions
-	Schema   raftlog.SchemaVersion         // that it is planned for
-	Bounded  bool                          // it has read all that it will when it gives its first row, or calls a function for it
-	Borrowed bool                          // it reads the workspace of another query, which outlives it
-	Resumed  func()                        // called before it computes rows for a statement of the client; or nil
-	Around   func(step func() error) error // runs each step, if the transaction has to know what that does; or nil
-	current  **Query                       // is this one while it computes a row
-	watcher  *sqlite.Watcher
-	ctx      context.Context // of the client's statement that wants rows now
-	peeked   bool            // the first step was made; more is what it said
-	more     bool
-	done     bool // SQLite begins anew when it is asked for rows after the last
+	Reader   *sqlfsm.Reader        // released at the end when set
+	Closed   func()                // called at the end, of one that reads a workspace; or nil
+	Env      *builtin.Env          // of its functions
+	Schema   raftlog.SchemaVersion // that it is planned for
+	Bounded  bool                  // it has read all that it will when it gives its first row, or calls a function for it
+	Borrowed bool                  // it reads the workspace of another query, which outlives it
+	// WorkspaceState is the last entry of the log that its own workspace has, or 0.
+	WorkspaceState raftlog.Index
+	Resumed        func()                        // called before it computes rows for a statement of the client; or nil
+	Around         func(step func() error) error // runs each step, if the transaction has to know what that does; or nil
+	current        **Query                       // is this one while it computes a row
+	watcher        *sqlite.Watcher
+	ctx            context.Context // of the client's statement that wants rows now
+	peeked         bool            // the first step was made; more is what it said
+	more           bool
+	done           bool // SQLite begins anew when it is asked for rows after the last
 
 	stepping bool // it computes a row: perhaps a function that it calls runs
 }
@@ -104,10 +106,8 @@ func (q *Query) InWorkspace() bool { return q.Closed != nil || q.Borrowed }
 func (q *Query) State() raftlog.Index {
 	if q.Reader != nil {
 		return q.Reader.Index
-	} else if e := q.Execution(); e != nil && e.View.Workspace != nil {
-		return e.View.Index()
 	}
-	return 0
+	return q.WorkspaceState
 }
 
 // Worked is sqlite.Conn.Worked of its connection.

@@ -11,13 +11,12 @@ import (
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
-	"polyreme/txn/overlay"
 )
 
 // Chains are the update chains of some rows: they lead from the state in which a statement has found these rows to newer ones.
 type Chains struct {
 	store *sqlfsm.Store
-	began overlay.View
+	began *sqlfsm.Workspace
 	index raftlog.Index // of the state that they have come to
 	rows  []followed
 	texts rowTexts
@@ -29,39 +28,15 @@ type followed struct {
 	place int64 // now (sqlfsm.Workspace.PlaceOf)
 	own   bool  // only the transaction sees it, under a number that changes with the state
 	gone  bool
-	// overwritten tells that the view where the chains began has got a newer version of it (Renew).
-	overwritten bool
 }
 
-// NewChains begins with rows of a view. What has become of them up to the entry since does not count.
-func NewChains(store *sqlfsm.Store, began overlay.View, found []Row, since raftlog.Index) *Chains {
-	s := &Chains{store: store, began: began, index: max(began.Index(), since), rows: make([]followed, len(found)), texts: rowTexts{}}
+// NewChains begins with rows of a workspace. What has become of them up to the entry since does not count.
+func NewChains(store *sqlfsm.Store, began *sqlfsm.Workspace, found []Row, since raftlog.Index) *Chains {
+	s := &Chains{store: store, began: began, index: max(began.Index, since), rows: make([]followed, len(found)), texts: rowTexts{}}
 	for i, c := range found {
-		s.rows[i] = followed{Row: c, place: began.PlaceOf(c.Key.Relation, c.Key.Row), own: began.Numbers(c.Key.Relation, c.Key.Row)}
+		s.rows[i] = followed{Row: c, place: began.PlaceOf(catalog.TablePhysical(c.Key.Relation), c.Key.Row), own: began.Numbers(c.Key.Relation, c.Key.Row)}
 	}
 	return s
-}
-
-// LackedBy tells whether a workspace is older than the view in which the chains began, and lacks one of the rows as they were found.
-func (s *Chains) LackedBy(cat *catalog.Catalog, w *sqlfsm.Workspace) (bool, error) {
-	for i := 0; i < len(s.rows) && w.Index < s.began.Index(); i++ {
-		if c := &s.rows[i]; c.own {
-			continue
-		} else if w.Numbers(c.Key.Relation, c.Key.Row) { // a new row of the transaction has that rowid there
-			return true, nil
-		}
-		if _, differs, err := s.Newest(i, cat, w); differs || err != nil {
-			return differs, err
-		}
-	}
-	return false, nil
-}
-
-// asFound returns the values that a row has in the view where the chains began.
-func (s *Chains) asFound(c *followed, cat *catalog.Catalog) ([]types.Value, error) {
-	source, rowid := s.began.Source(c.Key.Relation, c.Key.Row)
-	was, err := rowOf(source, s.texts.of(cat, c.Key.Relation), rowid)
-	return was, s.began.Workspace.Err(err)
 }
 
 // Follow goes on to the state of a workspace.
@@ -82,7 +57,7 @@ func (s *Chains) Follow(w *sqlfsm.Workspace) {
 		if !c.own && !c.gone {
 			place, there := moved[c.Key.Relation][c.place]
 			// The node remembers no deletions of a table that was replaced. A new row of the transaction may have the place by now.
-			c.place, c.gone = place, !there || w.Index >= s.began.Index() && w.Numbers(c.Key.Relation, place)
+			c.place, c.gone = place, !there || w.Numbers(c.Key.Relation, place)
 		}
 	}
 }
@@ -120,7 +95,7 @@ func (s *Chains) Now(i int, w *sqlfsm.Workspace) (row Row, there bool) {
 	return row, !s.rows[i].gone
 }
 
-// Newest returns row number i as it is in that workspace, and whether it differs from what it was in the view where the chains began. For
+// Newest returns row number i as it is in that workspace, and whether it differs from what it was where the chains began. For
 // FOR KEY SHARE only its keys count.
 func (s *Chains) Newest(i int, cat *catalog.Catalog, now *sqlfsm.Workspace) (v exec.Version, differs bool, err error) {
 	c := &s.rows[i]
@@ -131,12 +106,12 @@ func (s *Chains) Newest(i int, cat *catalog.Catalog, now *sqlfsm.Workspace) (v e
 	if v.Values, err = rowOf(now.Conn, s.texts.of(cat, c.Key.Relation), v.RowID); err != nil {
 		return v, false, now.Err(err)
 	}
-	was, err := s.asFound(c, cat)
+	was, err := rowOf(s.began.Conn, s.texts.of(cat, c.Key.Relation), c.Key.Row)
 	if c.own { // the query knows it by its first number
 		v.RowID = c.Key.Row
 	}
-	same := !c.overwritten && slices.EqualFunc(was, v.Values, types.Value.Identical) || c.Mode == locks.ForKeyShare && sameKeys(cat.RelationByOID(c.Key.Relation), was, v.Values)
-	return v, !same || v.Values == nil, err
+	same := slices.EqualFunc(was, v.Values, types.Value.Identical) || c.Mode == locks.ForKeyShare && sameKeys(cat.RelationByOID(c.Key.Relation), was, v.Values)
+	return v, !same || v.Values == nil, s.began.Err(err)
 }
 
 // sameKeys tells whether two versions of a row are there, and agree in all columns that a foreign key could refer to.

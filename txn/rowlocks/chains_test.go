@@ -4,8 +4,6 @@ import (
 	"testing"
 
 	"polyreme/locks"
-	"polyreme/sqlfsm"
-	"polyreme/txn/overlay"
 	"polyreme/txn/rowlocks"
 )
 
@@ -16,18 +14,17 @@ func TestUpdateChains(t *testing.T) {
 		mode    locks.Mode
 		place   int64 // 0 for a row that has gone
 		differs bool
-		renewal sqlfsm.Renewal
 	}{
-		{"UPDATE parent SET n = 1 WHERE id = 2", locks.ForUpdate, 1, false, sqlfsm.Current},
-		{"UPDATE parent SET n = 1 WHERE id = 1", locks.ForUpdate, 1, true, sqlfsm.Renewed},
-		{"UPDATE parent SET n = n WHERE id = 1", locks.ForUpdate, 1, true, sqlfsm.Renewed}, // It has another version.
-		{"UPDATE parent SET n = 1 WHERE id = 1", locks.ForKeyShare, 1, false, sqlfsm.Renewed},
-		{"UPDATE parent SET code = 'z' WHERE id = 1", locks.ForKeyShare, 1, true, sqlfsm.NotRenewable},
-		{"UPDATE parent SET id = 8 WHERE id = 1; UPDATE parent SET id = 1 WHERE id = 2", locks.ForUpdate, 8, true, sqlfsm.NotRenewable},
-		{"DELETE FROM parent WHERE id = 1; INSERT INTO parent VALUES (1, 'a', 0)", locks.ForUpdate, 0, true, sqlfsm.NotRenewable},
+		{"UPDATE parent SET n = 1 WHERE id = 2", locks.ForUpdate, 1, false},
+		{"UPDATE parent SET n = 1 WHERE id = 1", locks.ForUpdate, 1, true},
+		{"UPDATE parent SET n = n WHERE id = 1", locks.ForUpdate, 1, true}, // It has another version.
+		{"UPDATE parent SET n = 1 WHERE id = 1", locks.ForKeyShare, 1, false},
+		{"UPDATE parent SET code = 'z' WHERE id = 1", locks.ForKeyShare, 1, true},
+		{"UPDATE parent SET id = 8 WHERE id = 1; UPDATE parent SET id = 1 WHERE id = 2", locks.ForUpdate, 8, true},
+		{"DELETE FROM parent WHERE id = 1; INSERT INTO parent VALUES (1, 'a', 0)", locks.ForUpdate, 0, true},
 	} {
 		f := newFixture(t, family)
-		found, rows := overlay.View{Workspace: f.workspace()}, []rowlocks.Row{{Item: locks.OnRow(f.oid("parent"), 1, k.mode)}}
+		found, rows := f.workspace(), []rowlocks.Row{{Item: locks.OnRow(f.oid("parent"), 1, k.mode)}}
 		f.commit(k.others)
 
 		chains, now := rowlocks.NewChains(f.store, found, rows, 0), f.workspace()
@@ -36,13 +33,6 @@ func TestUpdateChains(t *testing.T) {
 		_, differs, err := chains.Newest(0, f.cat, now)
 		if f.must(err); there != (k.place != 0) || there && row.Key.Row != k.place || differs != k.differs {
 			t.Errorf("after %s the row is there: %v, at %d, and differs: %v", k.others, there, row.Key.Row, differs)
-		}
-
-		newest, err := f.store.Reader(t.Context())
-		f.must(err)
-		renewal, err := rowlocks.NewChains(f.store, found, rows, 0).Renew([]int{0}, newest, found.Workspace)
-		if newest.Release(); err != nil || renewal != k.renewal {
-			t.Errorf("after %s the renewal is %d, want %d: %v", k.others, renewal, k.renewal, err)
 		}
 	}
 }
