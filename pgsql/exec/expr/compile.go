@@ -2,8 +2,6 @@ package expr
 
 import (
 	"fmt"
-	"slices"
-	"strconv"
 
 	"polyreme/pgsql/types"
 )
@@ -233,44 +231,6 @@ func (c *Compiler) lookup(x *Expr) Eval {
 		v, err := f.Env.Compute(sql, arguments(f))
 		Check(err)
 		return &v
-	}
-}
-
-// typeOf is the only native that is not strict.
-const typeOf = "typeof"
-
-// natives are SQLite's operators, casts and functions as far as templates use them. buffer is empty memory for a result.
-var natives = map[string]func(args []types.Value, buffer []byte) types.Value{
-	"&":    func(a []types.Value, _ []byte) types.Value { return types.IntValue(a[0].Int64() & a[1].Int64()) },
-	"|":    func(a []types.Value, _ []byte) types.Value { return types.IntValue(a[0].Int64() | a[1].Int64()) },
-	"~":    func(a []types.Value, _ []byte) types.Value { return types.IntValue(^a[0].Int64()) },
-	"REAL": func(a []types.Value, _ []byte) types.Value { return types.FloatValue(a[0].Float8()) },
-	"TEXT": func(a []types.Value, buffer []byte) types.Value {
-		if a[0].Kind == types.Int {
-			return types.TextBytes(strconv.AppendInt(buffer, a[0].Int64(), 10))
-		}
-		return types.TextBytes(a[0].Bytes)
-	},
-	"length": func(a []types.Value, _ []byte) types.Value { return types.IntValue(int64(len(a[0].Bytes))) }, // of bits
-	typeOf: func(a []types.Value, _ []byte) types.Value {
-		return types.TextValue([...]string{"null", "integer", "real", "text", "blob"}[a[0].Kind])
-	},
-}
-
-func (c *Compiler) native(x *Expr) Eval {
-	arguments, compute, strict, at := c.arguments(x), natives[x.Name], x.Name != typeOf, c.newResult()
-	const digitsMax = 20
-	return func(f *Frame) *types.Value {
-		args, own := arguments(f), &f.results[at]
-		if strict && (args[0].IsNull() || args[len(args)-1].IsNull()) {
-			return null
-		}
-		if own.memory == nil {
-			own.memory = make([]byte, 0, digitsMax)
-		}
-		v := compute(args, own.memory)
-		own.value.Set(v.Kind, v.Int64(), slices.Clip(v.Bytes))
-		return &own.value
 	}
 }
 

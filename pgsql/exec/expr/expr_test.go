@@ -84,11 +84,15 @@ func TestConclusionsHold(t *testing.T) {
 func TestTemplates(t *testing.T) {
 	text := func(s string) *Expr { return Constant(types.TextValue(s), types.TextOID) }
 	for sql, want := range map[string]string{
-		"($1 || '-' || $2)":                                   "ab-cd",
-		"text_reverse($1 || $2)":                              "dcba",
-		"CASE WHEN $1 < $2 AND NOT $1 IS NULL THEN $2 END":    "cd",
-		"CASE $1 WHEN $2 THEN 'same' ELSE 'other' END":        "other",
-		"coalesce(nullif($1, 'ab'), iif($1 <> $2, $2, NULL))": "cd",
+		"($1 || '-' || $2)": "ab-cd",
+		"CAST(20 - 2 * 3 - (length($1) + 7) / 2 >> 1 & 7 AS TEXT)":   "5",
+		"iif(3 IN (1,3) AND NOT 2 IN (1,3), max($1,$2), '')":         "cd",
+		"substr($1, -1) || substr($2, 1, 1) || substr($2, 0, 1)":     "bc",
+		"substr($1, -2, 1) || substr($1, -3, 1) || substr($1, 3, 1)": "a",
+		"text_reverse($1 || $2)":                                     "dcba",
+		"CASE WHEN $1 < $2 AND NOT $1 IS NULL THEN $2 END":           "cd",
+		"CASE $1 WHEN $2 THEN 'same' ELSE 'other' END":               "other",
+		"coalesce(nullif($1, 'ab'), iif($1 <> $2, $2, NULL))":        "cd",
 	} {
 		var c Compiler
 		eval := c.Eval(c.Expand(Template{SQL: sql, Args: []*Expr{text("ab"), text("cd")}, Result: types.TextOID}))
@@ -116,5 +120,28 @@ func TestEqualValuesHaveOneHash(t *testing.T) {
 		if o := OrderOf(c.oid, types.Order{}); !o.Hashable() || !o.Same(&c.a, &c.b) || o.Hash(0, &c.a, &scratch) != o.Hash(0, &c.b, &scratch) {
 			t.Errorf("%v and %v differ", c.a, c.b)
 		}
+	}
+}
+
+// The keys of indexes are computed without a connection to SQLite.
+func TestImmutableFunctionsAreNoLookups(t *testing.T) {
+	var looksUp func(x *Expr) bool
+	looksUp = func(x *Expr) bool { return x.Kind == Lookup || slices.ContainsFunc(x.Args, looksUp) }
+	tried := 0
+	for oid := range types.OID(1 << 16) {
+		f := builtin.FunctionByOID(oid)
+		if f == nil || f.SQL == "" || f.Kind != 'f' || f.Volatility != 'i' || f.ReturnsSet || f.OneRow {
+			continue
+		}
+		var args []*Expr
+		for i, of := range f.Args {
+			args = append(args, ColumnAt(Slot(i), of))
+		}
+		if tried++; looksUp(new(Compiler).Expand(Template{SQL: f.SQL, Args: args, Result: f.Result})) {
+			t.Errorf("only SQLite can compute %s: %s", f.Name, f.SQL)
+		}
+	}
+	if tried < 1000 {
+		t.Errorf("only %d functions were tried", tried)
 	}
 }

@@ -14,7 +14,7 @@ import (
 //
 // pgsql/builtin defines each function by a template in SQLite's SQL, because checks and the keys of indexes are computed
 // by SQLite. Most templates are a call of a Go function or a comparison. Those become nodes here. The few others, such as
-// obj_description with its query of a catalog, become a Lookup.
+// obj_description with its query of a catalog, become a Lookup. No immutable function does, since the table writer has no SQLite to ask.
 
 // Template is a template of pgsql/builtin with its arguments.
 type Template struct {
@@ -220,6 +220,9 @@ var templateComparisons = []struct {
 
 func (p *templateParser) comparison() operand {
 	left := p.bits()
+	if !left.volatile && p.accept("IN") {
+		return p.in(left)
+	}
 	for _, c := range templateComparisons {
 		if p.accept(c.token) {
 			return operand{Expr: compareOperands(left, c.op, p.bits())}
@@ -244,14 +247,32 @@ func compareOperands(left operand, op Comparison, right operand) *Expr {
 	return Compared(left.Expr, op, right.Expr, OrderNamed(collation, left.Type))
 }
 
-func (p *templateParser) bits() operand {
-	x := p.concatenation()
-	for _, name := range []string{"&", "|"} {
-		if p.accept(name) {
-			return native(name, x.Expr, p.concatenation().Expr)
+func (p *templateParser) bits() operand { return p.chain(p.sum, "&", "|", ">>") }
+
+func (p *templateParser) sum() operand { return p.chain(p.product, "+", "-") }
+
+func (p *templateParser) product() operand { return p.chain(p.concatenation, "*", "/") }
+
+// chain reads operands that are joined by some operators of one precedence.
+func (p *templateParser) chain(next func() operand, operators ...string) operand {
+	for x := next(); ; {
+		at := slices.IndexFunc(operators, p.accept)
+		if at < 0 {
+			return x
 		}
+		x = native(operators[at], x.Expr, next().Expr)
 	}
-	return x
+}
+
+// in reads the list of IN.
+func (p *templateParser) in(left operand) operand {
+	p.expect("(")
+	defer p.expect(")")
+	found := compareOperands(left, Equal, p.bits())
+	for p.accept(",") {
+		found = Any(found, compareOperands(left, Equal, p.bits()))
+	}
+	return operand{Expr: found}
 }
 
 func native(name string, args ...*Expr) operand {
@@ -397,7 +418,7 @@ func (p *templateParser) call(name string, first operand, args []*Expr) operand 
 		return operand{Expr: Node(Case, 0, args...)}
 	case name == "nullif" && len(args) == 2 && !args[0].volatile:
 		return operand{Expr: Node(Case, 0, compareOperands(first, Equal, operand{Expr: args[1]}), Null, args[0])}
-	case natives[name] != nil && len(args) == 1:
+	case slices.Contains(arity[name], len(args)):
 		return native(name, args...)
 	}
 	return p.fail()
