@@ -504,6 +504,7 @@ func (t *alteration) retypeConditions() {
 		}
 	}
 	for _, i := range t.r.Indexes {
+		t.retypeExpressions(i)
 		if !i.Computed {
 			retype(&i.Where)
 			for n := range i.Columns {
@@ -545,19 +546,37 @@ func (t *alteration) retypeSequence(c *catalog.Column) {
 // retypeIndexes makes the keys over the column follow its type.
 func (t *alteration) retypeIndexes(c *catalog.Column) {
 	for _, i := range t.r.Indexes {
-		for n := range i.Columns {
-			if key := &i.Columns[n]; key.Num == c.Num {
-				named := &ast.IndexElem{}
-				if key.OpClass != catalog.DefaultOpClass(i.Method, key.Type) || key.Options != "" {
-					named.OpClass = []string{catalog.OpClassByOID(key.OpClass).Name}
-				}
-				key.Type, key.Typmod, key.OpClass = c.Type, c.Typmod, catalog.DefaultOpClass(i.Method, c.Type)
-				t.indexOpClass(i, key, named)
-				t.checkKeyCollation(*key)
-				if i.Excludes != nil {
-					i.Excludes[n] = t.names.Operator(ast.Operator{Name: i.OperatorName(n)}, c.Type, c.Type, -1).OID
-				}
+		for n, key := range i.Columns {
+			if key.Num == c.Num {
+				t.retypeKey(i, n, c.Type, c.Typmod)
 			}
+		}
+	}
+}
+
+// retypeKey gives the key with a number another type, and the operators of that type.
+func (t *alteration) retypeKey(i *catalog.Index, n int, to types.OID, typmod int32) {
+	key, named := &i.Columns[n], &ast.IndexElem{}
+	if key.OpClass != catalog.DefaultOpClass(i.Method, key.Type) || key.Options != "" {
+		named.OpClass = []string{catalog.OpClassByOID(key.OpClass).Name}
+	}
+	key.Type, key.Typmod, key.OpClass = to, typmod, catalog.DefaultOpClass(i.Method, to)
+	t.indexOpClass(i, key, named)
+	t.checkKeyCollation(*key)
+	if i.Excludes != nil {
+		i.Excludes[n] = t.names.Operator(ast.Operator{Name: i.OperatorName(n)}, to, to, -1).OID
+	}
+}
+
+// retypeExpressions gives the expressions of an index the types that they have over the altered columns. The type decides their order.
+func (t *alteration) retypeExpressions(i *catalog.Index) {
+	for n, key := range i.Columns {
+		if !slices.ContainsFunc(t.retyped, func(num int16) bool { return t.textUses(key.Expr, num) }) {
+			continue
+		}
+		if x := t.analyzer.CatalogExpr(t.analyzer.RelationScope(t.r), key.Expr); x.Type() != key.Type {
+			t.retypeKey(i, n, x.Type(), x.Mod())
+			t.setExact(t.r, i, t.names.Catalog.NeedsExact(i))
 		}
 	}
 }
