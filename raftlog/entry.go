@@ -205,7 +205,6 @@ type Operation struct {
 	StepsMax  int64         // of SQLite's machine that SQL may take for each set; 0 where its table bounds them
 	Took      Cost          // in a workspace, if it has run in one; it is not in the log
 	Builds    string        // the table of whose rows it makes an index or, with a Verb, a copy; it is not in the log
-	Apart     bool          // in a workspace the sets before one that fails stay, which spares a savepoint; it is not in the log
 	Listed    bool          // Params[0] stands for rows in a temporary file, with values for the table Builds; no entry has such an operation
 	Moves     bool          // OpChangeRow deletes rows that an UPDATE gives other keys, or inserts them again in that order
 }
@@ -214,7 +213,6 @@ type Operation struct {
 type Cost struct {
 	Steps int64    // of SQLite's machine
 	Work  int64    // about nanoseconds, by these and by what functions have charged
-	Rows  int64    // that changed
 	Read  []uint32 // the users' tables that it has gone over, if it is a query of DDL
 }
 

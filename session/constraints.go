@@ -42,7 +42,7 @@ func (s *Session) setConstraints(ctx context.Context, p *portal, t *ast.Constrai
 }
 
 // checkNotPending refuses to drop a deferred foreign key that the transaction has yet to satisfy.
-func (s *Session) checkNotPending(p *plans.Plan) error {
+func (s *Session) checkNotPending(ctx context.Context, p *plans.Plan) error {
 	tx := s.client.Tx()
 	if _, alters := p.Raw.Stmt.(*ast.AlterTableStmt); !alters || tx == nil {
 		return nil
@@ -50,7 +50,12 @@ func (s *Session) checkNotPending(p *plans.Plan) error {
 	for _, oid := range p.Changes {
 		table := cmp.Or(p.Catalog.RelationByOID(oid), &catalog.Relation{})
 		for _, k := range table.Constraints {
-			if _, stays := p.NewCatalog.ConstraintByOID(k.OID); stays != nil || k.Kind != catalog.ForeignKey || !tx.Violates(k) {
+			if _, stays := p.NewCatalog.ConstraintByOID(k.OID); stays != nil || k.Kind != catalog.ForeignKey {
+				continue
+			}
+			if violates, err := tx.Violates(ctx, k); err != nil {
+				return err
+			} else if !violates {
 				continue
 			}
 			if changes := s.client.Changes(oid); changes.Inserted+changes.Updated == 0 {

@@ -30,7 +30,7 @@ func (s *Session) beforeChange(ctx context.Context, p *plans.Plan) error {
 		return err
 	}
 	if p.Kind == plan.Schema {
-		if err := s.checkNotPending(p); err != nil {
+		if err := s.checkNotPending(ctx, p); err != nil {
 			return err
 		}
 		s.audit(p)

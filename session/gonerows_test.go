@@ -58,6 +58,7 @@ func TestWritesOverGoneRowsAreLinear(t *testing.T) {
 		{"INSERT", plain + fill, insert, "t"},
 		{"UPDATE", plain + fill + `INSERT INTO t SELECT -id, 1 FROM t`, `UPDATE t SET id = -id WHERE v = 1`, "t WHERE id > 0"},
 		{"trigger", plain + fill + `CREATE TRIGGER pass BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION pass()`, insert, "t"},
+		{"loop", plain + fill, `DO $$ BEGIN FOR i IN 1..ROWS LOOP INSERT INTO t VALUES (i, 1); END LOOP; END $$`, "t"},
 		{"partitions", `CREATE TABLE t (id int PRIMARY KEY, v int) PARTITION BY RANGE (id); CREATE TABLE low PARTITION OF t FOR VALUES FROM (1) TO (50);
 			CREATE TABLE rest PARTITION OF t DEFAULT;` + fill, insert, "t"},
 		{"foreign key", parents + fill, `UPDATE p SET id = -id`, "p WHERE id < 0"},

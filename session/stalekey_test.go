@@ -9,7 +9,7 @@ import (
 // A function that is not as immutable as it says leaves a key in an index. SQLite calls that corruption, and it stops no node.
 func TestStaleKeyFailsOneStatement(t *testing.T) {
 	t.Parallel()
-	c := sqltest.Start(t, 3)
+	c := sqltest.StartWith(t, 3, sqltest.Options{Unchecked: true}) // The check at COMMIT would report that key.
 	a := c.Nodes[1].Connect()
 	sqltest.Expect(t, a, `CREATE FUNCTION shifty(n int) RETURNS int IMMUTABLE RETURN n + extract(hour FROM to_timestamp(0))::int;
 		CREATE TABLE t (id int PRIMARY KEY, a int, u int); CREATE UNIQUE INDEX ON t (u) WHERE shifty(a) < 4; INSERT INTO t VALUES (1, 1, 1)`, "")

@@ -2,7 +2,6 @@ package sqlfsm
 
 import (
 	"fmt"
-	"math"
 	"syscall"
 	"testing"
 
@@ -176,7 +175,7 @@ func BenchmarkRowChanges(b *testing.B) {
 		}
 		defer w.Close()
 		if record {
-			w.Record(math.MaxInt, nil)
+			keepRows(w)
 		}
 		if _, err := w.Run(&op); err != nil {
 			b.Fatal(err)

@@ -39,7 +39,7 @@ func (x *executor) rowDiffers(op *raftlog.Operation, place types.Value) error {
 	return errRowDeleted
 }
 
-// changeRows does to rows what a statement did to them in a workspace (rowlog.go).
+// changeRows does to rows what the table writer has decided.
 func (x *executor) changeRows(op *raftlog.Operation, result *raftlog.StatementResult) error {
 	done, err := x.conn.LeaveForeignKeys(op.Table)
 	if err != nil {
@@ -99,20 +99,29 @@ func (x *executor) owns(table string, row int64) bool {
 	return known && lowest != math.MinInt64 && row >= lowest
 }
 
-// PlaceOf returns a number for a row that stays the same where the workspace gets another state:
-// its rowid, but for those that the transaction has inserted into a table that numbers them. These
-// are counted from 0 downwards.
+// FirstOwnPlace is the place of the first row that a transaction inserts into a table which numbers its rows. The next ones count downwards.
+// These places are far from 0, because a table that has lost an integer primary key keeps its values as rowids, the negative ones too.
+const (
+	FirstOwnPlace = math.MinInt64 / 7 * 5
+	ownPlaces     = 1 << 32
+)
+
+// PlaceOf returns a number for a row that stays the same where the workspace gets another state. That is
+// its rowid, but for the rows that get theirs in the log.
 func (w *Workspace) PlaceOf(table string, rowid int64) int64 {
 	if x := &w.view.executor; x.owns(table, rowid) {
-		return x.lowest[table] - rowid
+		return FirstOwnPlace - (rowid - x.lowest[table])
 	}
 	return rowid
 }
 
 // RowAt is the inverse of PlaceOf.
 func (w *Workspace) RowAt(table string, place int64) int64 {
-	if lowest, known := w.view.executor.lowest[table]; known && lowest != math.MinInt64 && place <= 0 {
-		return lowest - place
+	if place > FirstOwnPlace || place <= FirstOwnPlace-ownPlaces {
+		return place
+	}
+	if lowest, known := w.view.executor.lowest[table]; known && lowest != math.MinInt64 {
+		return lowest + (FirstOwnPlace - place)
 	}
 	return place
 }

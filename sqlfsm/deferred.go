@@ -2,7 +2,6 @@ package sqlfsm
 
 import (
 	"errors"
-	"slices"
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -16,7 +15,7 @@ func (x *executor) other(op *raftlog.Operation) error {
 	switch op.Kind {
 	case raftlog.OpDefer:
 		// SQLite does that for all foreign keys, also for those that are not declared
-		// deferrable. A workspace checks those itself (immediate.go).
+		// deferrable. The table writer has checked those.
 		x.deferring = true
 		return x.conn.Exec("PRAGMA defer_foreign_keys=ON")
 	case raftlog.OpUncheck:
@@ -136,7 +135,7 @@ func (a *applier) checkDeferred(e *raftlog.Entry) error {
 		return nil
 	}
 	if e.ChangesSchema {
-		violated, err := stillViolated(a.writer.conn, nil)
+		violated, err := stillViolated(a.writer.conn)
 		if err != nil || violated == nil {
 			return err
 		}
@@ -146,19 +145,13 @@ func (a *applier) checkDeferred(e *raftlog.Entry) error {
 
 // stillViolated returns the error of the first row that names a key which is not there,
 // or nil: then what SQLite has counted was for constraints that are dropped.
-// waits, if not nil, tells the constraints that are not to be looked at yet.
-func stillViolated(conn *sqlite.Conn, waits func(oid uint32) bool) (*pgerr.Error, error) {
+func stillViolated(conn *sqlite.Conn) (*pgerr.Error, error) {
 	keys, err := foreignKeys(conn)
 	if err != nil {
 		return nil, err
 	}
-	all := true
 	oldestFirst(keys)
 	for i := range keys {
-		if waits != nil && waits(keys[i].oid()) {
-			all = false
-			continue
-		}
 		value, err := danglingKey(conn, &keys[i])
 		if err != nil {
 			return nil, err
@@ -169,9 +162,7 @@ func stillViolated(conn *sqlite.Conn, waits func(oid uint32) bool) (*pgerr.Error
 			return &client, nil
 		}
 	}
-	if all {
-		conn.ForgiveForeignKeys()
-	}
+	conn.ForgiveForeignKeys()
 	return nil, nil
 }
 
@@ -197,39 +188,17 @@ func (w *Workspace) ActAsReplica(replica bool) error {
 // CheckAtOnce undoes OpDefer.
 func (w *Workspace) CheckAtOnce() error { return w.view.executor.checkAtOnce() }
 
-// CheckConstraints checks the foreign keys that the workspace has deferred so far. The
+// CheckConstraints checks the foreign keys as apply does at the end of an entry. The
 // error is that of the first row that names a key which is not there.
-// waits, if not nil, tells those that stay deferred.
-func (w *Workspace) CheckConstraints(waits func(oid uint32) bool) error {
+func (w *Workspace) CheckConstraints() error {
 	if !w.Conn.DeferredForeignKeys() {
 		return nil
 	}
-	violated, err := stillViolated(w.Conn, waits)
+	violated, err := stillViolated(w.Conn)
 	if violated == nil {
 		return w.Err(err)
 	}
 	return violated
-}
-
-// BlameParent turns an error of another workspace's CheckConstraints into one of the referenced table, if that workspace's transaction has
-// taken the key away: it has written that table, and this workspace, which has the committed state, has the key.
-func (w *Workspace) BlameParent(violation *pgerr.Error, wrote map[uint32]bool) error {
-	keys, err := foreignKeys(w.Conn)
-	at := slices.IndexFunc(keys, func(k foreignKey) bool { return k.name == violation.Constraint })
-	if err != nil || at < 0 {
-		return w.Err(err)
-	}
-	key, value := &keys[at], make([]types.Value, len(keys[at].parentKey))
-	if parent, _ := userTable(key.parent); !wrote[parent] {
-		return nil
-	} else if _, err := raftlog.DecodeValues([]byte(violation.Detail), value); err != nil {
-		return err
-	}
-	there, err := present(w.Conn, key.parent, key.parentKey, value)
-	if there {
-		violation.DataType = RawReferenced
-	}
-	return w.Err(err)
 }
 
 func textsOf(values []types.Value) (texts []string) {

@@ -38,12 +38,6 @@ func indexOf(conn *sqlite.Conn, name string) (indexed, error) {
 	return indexed{table, terms, where}, nil
 }
 
-// IndexOf returns what an index is over, and its condition if it has one, in SQLite's words.
-func (w *Workspace) IndexOf(name string) (terms []string, where string, err error) {
-	x, err := indexOf(w.Conn, name)
-	return x.terms, x.where, w.Err(err)
-}
-
 // keyOf gives the key that a row of the table has.
 func (x indexed) keyOf(conn *sqlite.Conn, row []types.Value) ([]types.Value, error) {
 	columns, err := columnNames(conn, x.table)

@@ -32,8 +32,6 @@ type executor struct {
 	unlinks    bool                      // the pages of dropped tables are freed later, which no older release would do
 	staged     []types.Value             // reused by stageExec
 	ran        func(*sqlite.Stmt, int64) // told of each statement that may have written, and of how many rows; may be nil
-	tally      func(*sqlite.Usage)       // told of each statement; may be nil
-	beginSet   func()                    // comes before each set of an operation whose sets are apart
 	rowWatch
 
 	updatesOnce bool // the running statement asks for env.Changed
@@ -118,8 +116,8 @@ func (x *executor) rerun(how manner, enough func() bool) {
 	x.how, x.enough, x.env.Noting = how, enough, how == noting
 }
 
-// Replacing returns the text of an operation in which an INSERT or UPDATE deletes the rows that have its new keys.
-func Replacing(op *raftlog.Operation) string {
+// replacingText returns the text of an operation in which an INSERT or UPDATE deletes the rows that have its new keys.
+func replacingText(op *raftlog.Operation) string {
 	if op.Verb == 0 {
 		return op.SQL
 	}
@@ -131,7 +129,7 @@ func Replacing(op *raftlog.Operation) string {
 func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, digest bool) error {
 	sql, params := op.SQL, op.Params
 	if x.how == replacing {
-		sql = Replacing(op)
+		sql = replacingText(op)
 	}
 	if op.Kind == raftlog.OpUniqueIndex {
 		params = nil
@@ -141,7 +139,6 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 		return err
 	}
 	defer stmt.Release()
-	stmt.Tally(x.tally)
 	if x.ran != nil && !stmt.ReadOnly() {
 		defer func(before int64) { x.ran(stmt, x.conn.TotalChanges()-before) }(x.conn.TotalChanges())
 	}
@@ -185,9 +182,6 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 		}
 		if l := x.log; l != nil && l.overflows && l.refusal != nil {
 			return l.refusal
-		}
-		if op.Apart {
-			x.beginSet()
 		}
 		if captures {
 			if err := x.capture.before(op); err != nil {
@@ -234,7 +228,7 @@ const setsSavepoint = "sets"
 func (x *executor) run(session uint64, op *raftlog.Operation, result *raftlog.StatementResult, digest bool) error {
 	switch op.Kind {
 	case raftlog.OpExec, raftlog.OpUniqueIndex:
-		if op.Sets <= 1 || op.Apart {
+		if op.Sets <= 1 {
 			return x.exec(op, result, digest)
 		}
 	case raftlog.OpChangeRow:

@@ -35,10 +35,9 @@ type foreignKey struct {
 	childKey    []string
 	parent      string
 	parentKey   []string
-	childPlaces []int             // of childKey in child
-	places      []int             // of parentKey in parent
-	restricts   []sqlite.ChangeOp // the changes of the parent for which it says RESTRICT
-	deferred    bool              // it is INITIALLY DEFERRED
+	childPlaces []int // of childKey in child
+	places      []int // of parentKey in parent
+	deferred    bool  // it is INITIALLY DEFERRED
 }
 
 // oid is that of the constraint, 0 if it has none.
@@ -260,7 +259,7 @@ func complete(client *pgerr.Error, key *foreignKey, side string, value []types.V
 // foreignKeys reads all foreign keys of the file, those of a table together, in
 // the order of their tables' names.
 func foreignKeys(conn *sqlite.Conn) ([]foreignKey, error) {
-	stmt, err := conn.Prepare(`SELECT m.name, m.sql, f.id, f."table", f."from", f."to", f.on_update, f.on_delete` +
+	stmt, err := conn.Prepare(`SELECT m.name, m.sql, f.id, f."table", f."from", f."to"` +
 		` FROM ` + conn.SchemaTables() + ` m, pragma_foreign_key_list(m.name) f WHERE m.type = 'table' ORDER BY m.name, f.id, f.seq`)
 	if err != nil {
 		return nil, err
@@ -288,11 +287,6 @@ func foreignKeys(conn *sqlite.Conn) ([]foreignKey, error) {
 		if n := stmt.ColumnInt64(2); n != id {
 			id = n
 			keys = append(keys, foreignKey{child: child, parent: string(stmt.ColumnBytes(3)), deferred: deferred[id]})
-			for i, op := range [...]sqlite.ChangeOp{sqlite.Update, sqlite.Delete} {
-				if k := &keys[len(keys)-1]; string(stmt.ColumnBytes(6+i)) == "RESTRICT" {
-					k.restricts = append(k.restricts, op)
-				}
-			}
 			// SQLite numbers a table's foreign keys from the last declared.
 			if at := len(names) - 1 - int(id); at >= 0 {
 				keys[len(keys)-1].name = names[at]

@@ -69,13 +69,10 @@ func (q *notifications) take() []Notification {
 	return sent
 }
 
-// notified is the Notifier of workspaces. It keeps channels and payloads in turn: only what is applied is sent.
-type notified []types.Value
+// unsent is the Notifier of workspaces: only what is applied is sent.
+type unsent struct{}
 
-func (n *notified) Notify(channel, payload string) error {
-	*n = append(*n, types.TextValue(channel), types.TextValue(payload))
-	return nil
-}
+func (unsent) Notify(_, _ string) error { return nil }
 
 // Notify is the operation that sends notifications, given their channels and payloads in turn.
 func Notify(pairs []types.Value) raftlog.Operation {

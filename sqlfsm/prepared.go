@@ -308,7 +308,7 @@ var ErrTooLargeToPrepare = pgerr.New(pgerr.ProgramLimitExceeded, "transaction is
 
 // rehearse tries an entry, and returns the columns changes and reads.
 func (t *twoPhase) rehearse(e *raftlog.Entry) (result raftlog.Result, kept []types.Value, err error) {
-	log := &rowLog{digest: rowSHA, room: preparedBytesMax}
+	log := &rowLog{room: preparedBytesMax}
 	if t.format.Has(raftlog.PreparedLocks) {
 		log.refusal = ErrTooLargeToPrepare
 	}

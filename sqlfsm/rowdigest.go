@@ -78,11 +78,8 @@ func appendRow(dst []byte, layout *sqlite.Layout, column func(int) types.Value) 
 	return dst
 }
 
-// SameRow returns the condition for columns to have the values of a row, for a statement that runs only in a workspace. Its one
-// parameter is the RowDigest of these.
-func SameRow(columns []string) string { return rowHash.SQL(columns) + " = ?" }
+// RowHasher computes the hash by which a raftlog.RowChange knows its old row. The zero value is ready.
+type RowHasher struct{ scratch [1024]byte }
 
-// RowDigest is that parameter.
-func RowDigest(row []types.Value) types.Value {
-	return types.IntValue(rowHash.of(row, make([]byte, 0, 256)))
-}
+// Sum returns that of the values of RowChange.Old.
+func (h *RowHasher) Sum(row []types.Value) int64 { return rowHash.of(row, h.scratch[:0]) }

@@ -49,7 +49,7 @@ func (w *Workspace) Assume(row RowID, image []byte) (fits bool, err error) {
 		return false, nil
 	}
 	change := raftlog.RowChange{Relation: row.Relation, Action: raftlog.Update, Old: withoutRowID(layout.Columns, &layout)}
-	params := []types.Value{types.IntValue(row.Row), RowDigest(withoutRowID(was, &layout))}
+	params := []types.Value{types.IntValue(row.Row), types.IntValue(rowHash.of(withoutRowID(was, &layout), nil))}
 	for i := range is {
 		if was[i].Identical(is[i]) {
 			continue

@@ -3,7 +3,6 @@ package sqlfsm
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -13,11 +12,10 @@ import (
 	"polyreme/sqlfsm/sqlite"
 )
 
-// Steps as row changes
+// The row changes of a prepared transaction
 //
-// A statement runs once, in a workspace. What it did there to
-// rows, foreign keys' actions included, is the step that the log has (raftlog.OpChangeRow):
-// for each row the digest of what was found, and what is there in the end.
+// Apply rehearses the entry of PREPARE TRANSACTION, and keeps what that did to rows as raftlog.OpChangeRow: for each row the digest of what
+// was found, and what is there in the end. So this file is part of the format.
 //
 // A row has its place in the table, SQLite's rowid. Where no INTEGER PRIMARY KEY is that, the
 // table numbers its rows (column rid), and a new row may get another number at its place in the
@@ -31,19 +29,13 @@ import (
 
 // rowLog keeps what a statement does to rows.
 type rowLog struct {
-	digest    *rowDigest
-	tables    []*TableChanges
-	rivals    []Rival
-	refused   RowID
-	rows      int           // that have changed, with those of earlier parts
+	tables    []*tableChanges
 	values    []byte        // encoded
 	room      int           // bytes that they may take
 	overflows bool          // they would take more
-	full      func()        // if not nil, is called then, between two rows, and may empty the log
 	refusal   error         // if not nil, ends the operation then
 	foreign   bool          // something else has changed, too: a system table, or a table as a whole
 	old       []types.Value // of the row that changes now
-	omitsLong bool          // long values that an UPDATE leaves as they are stay in the table, where the operations find them
 }
 
 // rowBytes is what each row adds to an entry besides its values.
@@ -51,18 +43,18 @@ const rowBytes = 24
 
 // size is about what the rows take in an entry.
 func (l *rowLog) size() int {
-	n := len(l.values) + rowBytes*len(l.rivals)
+	n := len(l.values)
 	for _, t := range l.tables {
 		n += rowBytes * len(t.Rows)
 	}
 	return n
 }
 
-// TableChanges are the rows of a table that a statement has changed.
-type TableChanges struct {
+// tableChanges are the rows of a table that a statement has changed.
+type tableChanges struct {
 	Relation uint32
 	sqlite.Layout
-	Rows []ChangedRow // in the order of their first changes
+	Rows []changedRow // in the order of their first changes
 
 	name    string
 	log     *rowLog
@@ -71,29 +63,20 @@ type TableChanges struct {
 	sets    []bool        // columns that an UPDATE has given another value
 }
 
-// ChangedRow is a row that was there before the statement (Found), or is there after it (Stays).
-type ChangedRow struct {
+// changedRow is a row that was there before the statement (Found), or is there after it (Stays).
+type changedRow struct {
 	Before, After int64 // its rowid
 	Found, Stays  bool
-	Own           bool      // it was found, but the transaction had inserted it, and its table numbers its rows
-	ForUpdate     bool      // the transaction sets it, for raftlog.RowChange.ForUpdate
-	Differs       ColumnSet // columns that have another value than before; all of a new row
+	Own           bool // it was found, but the transaction had inserted it, and its table numbers its rows
 
-	digest     int64     // of what was found
-	start, end int       // of what stays, in rowLog.values
-	omitted    ColumnSet // columns that are NULL there (rowLog.omitsLong)
+	digest     int64 // of what was found
+	start, end int   // of what stays, in rowLog.values
 }
-
-// ColumnSet has a bit for each column of a Layout. The last one stands for all from there on.
-type ColumnSet uint64
-
-// ColumnAt is the set of the column with a number.
-func ColumnAt(i int) ColumnSet { return 1 << min(i, 63) }
 
 // rowRoom is how much memory is ready for the values of the next row, and for computing its digest.
 const rowRoom = 256
 
-// note takes down a change. own is ChangedRow.Own.
+// note takes down a change. own is changedRow.Own.
 func (l *rowLog) note(c *sqlite.Change, own bool) {
 	if !l.hasRoom() {
 		return
@@ -107,7 +90,7 @@ func (l *rowLog) note(c *sqlite.Change, own bool) {
 	case c.Op == sqlite.Insert:
 		start := len(l.values)
 		l.values = appendRow(l.values, &t.Layout, func(i int) types.Value { return c.New(t.Places[i]) })
-		t.add(ChangedRow{Before: c.NewRowID, After: c.NewRowID, Stays: true, Differs: ^ColumnSet(0), start: start, end: len(l.values)})
+		t.add(changedRow{Before: c.NewRowID, After: c.NewRowID, Stays: true, start: start, end: len(l.values)})
 	default:
 		l.change(t, c, own)
 	}
@@ -115,35 +98,12 @@ func (l *rowLog) note(c *sqlite.Change, own bool) {
 
 // hasRoom comes before each row.
 func (l *rowLog) hasRoom() bool {
-	if !l.overflows && l.size() > l.room {
-		if l.overflows = true; l.full != nil {
-			l.full()
-		}
-	}
+	l.overflows = l.overflows || l.size() > l.room
 	return !l.overflows
 }
 
-// meet takes down a Rival. An INSERT changes its own table first.
-func (l *rowLog) meet(row int64) {
-	if !l.hasRoom() {
-		return
-	}
-	rival := Rival{Row: row}
-	if len(l.tables) > 0 {
-		rival.After = len(l.tables[0].Rows)
-	}
-	l.rivals = append(l.rivals, rival)
-}
-
-// refuse takes down Changes.Refused. There may be no log.
-func (l *rowLog) refuse(c *sqlite.Change) {
-	if relation, ok := userTable(string(c.Table)); ok && l != nil {
-		l.refused = RowID{relation, c.OldRowID}
-	}
-}
-
 // table returns the rows of the table that changes, nil for one of the system.
-func (l *rowLog) table(c *sqlite.Change) *TableChanges {
+func (l *rowLog) table(c *sqlite.Change) *tableChanges {
 	for _, t := range l.tables {
 		if t.name == string(c.Table) {
 			return t
@@ -153,17 +113,14 @@ func (l *rowLog) table(c *sqlite.Change) *TableChanges {
 	if !ok {
 		return nil
 	}
-	t := &TableChanges{Relation: relation, Layout: c.Layout(), name: string(c.Table), log: l, highest: math.MinInt64}
+	t := &tableChanges{Relation: relation, Layout: c.Layout(), name: string(c.Table), log: l, highest: math.MinInt64}
 	t.sets = make([]bool, len(t.Columns))
 	l.tables = append(l.tables, t)
 	return t
 }
 
-// longValueBytes is beyond how many bytes a value is long.
-const longValueBytes = 1024
-
 // change notes an UPDATE or DELETE.
-func (l *rowLog) change(t *TableChanges, c *sqlite.Change, own bool) {
+func (l *rowLog) change(t *tableChanges, c *sqlite.Change, own bool) {
 	l.old = slices.Grow(l.old[:0], len(t.Columns))
 	for i := range t.Columns {
 		if i != t.RowID {
@@ -172,7 +129,7 @@ func (l *rowLog) change(t *TableChanges, c *sqlite.Change, own bool) {
 	}
 	at, start := t.find(c.OldRowID), len(l.values)
 	if at < 0 {
-		at = t.add(ChangedRow{Before: c.OldRowID, After: c.OldRowID, Found: true, Own: own, digest: l.digest.of(l.old, l.values[start:])})
+		at = t.add(changedRow{Before: c.OldRowID, After: c.OldRowID, Found: true, Own: own, digest: rowSHA.of(l.old, l.values[start:])})
 	}
 	row := &t.Rows[at]
 	if row.Stays = c.Op == sqlite.Update; !row.Stays {
@@ -180,13 +137,10 @@ func (l *rowLog) change(t *TableChanges, c *sqlite.Change, own bool) {
 		return
 	}
 	old := l.old
-	row.omitted = 0
 	l.values = appendRow(l.values, &t.Layout, func(i int) types.Value {
 		v := c.New(t.Places[i])
 		if !v.Identical(old[0]) {
-			t.sets[i], row.Differs = true, row.Differs|ColumnAt(i)
-		} else if l.omitsLong && len(v.Bytes) > longValueBytes && !t.Unique[i] && !t.Refers[i] {
-			v, row.omitted = types.Value{}, row.omitted|ColumnAt(i)
+			t.sets[i] = true
 		}
 		old = old[1:]
 		return v
@@ -196,13 +150,12 @@ func (l *rowLog) change(t *TableChanges, c *sqlite.Change, own bool) {
 		t.index()
 		delete(t.places, c.OldRowID)
 		row.After, t.places[c.NewRowID] = c.NewRowID, at
-		row.Differs |= ColumnAt(max(t.RowID, 0))
 		t.highest = max(t.highest, c.NewRowID)
 	}
 }
 
 // find returns the number of a row that has changed before, or -1.
-func (t *TableChanges) find(rowid int64) int {
+func (t *tableChanges) find(rowid int64) int {
 	if rowid > t.highest {
 		return -1
 	}
@@ -214,7 +167,7 @@ func (t *TableChanges) find(rowid int64) int {
 }
 
 // index makes places: most statements go through a table in the order of its rows, and need none.
-func (t *TableChanges) index() {
+func (t *tableChanges) index() {
 	if t.places != nil {
 		return
 	}
@@ -226,7 +179,7 @@ func (t *TableChanges) index() {
 	}
 }
 
-func (t *TableChanges) add(row ChangedRow) int {
+func (t *tableChanges) add(row changedRow) int {
 	t.Rows = append(t.Rows, row)
 	t.highest = max(t.highest, row.After)
 	if t.places != nil {
@@ -238,7 +191,7 @@ func (t *TableChanges) add(row ChangedRow) int {
 // operationsOf returns the changes of a log as operations of a client statement.
 func (x *executor) operationsOf(l *rowLog, statement int) (operations []raftlog.Operation, err error) {
 	for _, t := range l.tables {
-		w := rowWriter{TableChanges: t, conn: x.conn, changes: &x.changes, statement: statement}
+		w := rowWriter{tableChanges: t, conn: x.conn, changes: &x.changes, statement: statement}
 		if err := w.write(); err != nil {
 			return nil, err
 		}
@@ -255,7 +208,7 @@ const rowNumber = "rid"
 
 // rowWriter makes operations of the rows of a table.
 type rowWriter struct {
-	*TableChanges
+	*tableChanges
 	conn       *sqlite.Conn // has the rows as they stay
 	changes    *raftlog.RowChanges
 	statement  int
@@ -266,7 +219,7 @@ type rowWriter struct {
 // write makes the operations.
 func (w *rowWriter) write() error {
 	moves := len(w.Rows) > 1 && slices.ContainsFunc(w.numbers(), func(i int) bool { return w.sets[i] && w.Unique[i] })
-	var changed, gone, moved, added, ownChanged, ownGone []ChangedRow
+	var changed, gone, moved, added, ownChanged, ownGone []changedRow
 	for _, row := range w.Rows {
 		own, moves := row.Own, moves || row.Before != row.After
 		switch {
@@ -285,15 +238,8 @@ func (w *rowWriter) write() error {
 			gone = append(gone, row)
 		}
 	}
-	for len(changed) > 0 {
-		n := 1
-		for n < len(changed) && changed[n].ForUpdate == changed[0].ForUpdate {
-			n++
-		}
-		if err := w.update(changed[:n], false); err != nil {
-			return err
-		}
-		changed = changed[n:]
+	if err := w.update(changed, false); err != nil {
+		return err
 	}
 	w.delete(gone, false)
 	w.delete(moved, false)
@@ -303,7 +249,7 @@ func (w *rowWriter) write() error {
 			return err
 		}
 		// They go in their order, so that the last row stays the same up to the last of them.
-		slices.SortFunc(ownGone, func(a, b ChangedRow) int { return cmp.Compare(a.Before, b.Before) })
+		slices.SortFunc(ownGone, func(a, b changedRow) int { return cmp.Compare(a.Before, b.Before) })
 		if w.top = last; len(ownGone) > 0 {
 			w.top = max(last, ownGone[len(ownGone)-1].Before)
 		}
@@ -318,7 +264,7 @@ func (w *rowWriter) write() error {
 
 // last returns the last row that was there before the statement, and still is. Those that it has
 // added come after it.
-func (w *rowWriter) last(added []ChangedRow) (int64, error) {
+func (w *rowWriter) last(added []changedRow) (int64, error) {
 	first := int64(math.MaxInt64)
 	for i := range added {
 		first = min(first, added[i].After)
@@ -336,7 +282,7 @@ func (w *rowWriter) numbers() []int {
 }
 
 // found appends the parameters by which a row is found: its key, and its hash.
-func (w *rowWriter) found(params []types.Value, row *ChangedRow, own bool) []types.Value {
+func (w *rowWriter) found(params []types.Value, row *changedRow, own bool) []types.Value {
 	place := row.Before
 	if own {
 		place = w.top - place
@@ -347,14 +293,14 @@ func (w *rowWriter) found(params []types.Value, row *ChangedRow, own bool) []typ
 // add makes the operation of a change of so many rows.
 func (w *rowWriter) add(c raftlog.RowChange, rows int, params []types.Value) {
 	if c.Relation = w.Relation; c.Action != raftlog.Insert {
-		c.Hash, c.Old = w.log.digest.RowHash, withoutRowID(w.Columns, &w.Layout)
+		c.Hash, c.Old = rowSHA.RowHash, withoutRowID(w.Columns, &w.Layout)
 	}
 	op := w.changes.Operation(c)
 	op.Statement, op.Sets, op.Params = w.statement, rows, params
 	w.operations = append(w.operations, op)
 }
 
-func (w *rowWriter) delete(rows []ChangedRow, own bool) {
+func (w *rowWriter) delete(rows []changedRow, own bool) {
 	if len(rows) == 0 {
 		return
 	}
@@ -366,7 +312,7 @@ func (w *rowWriter) delete(rows []ChangedRow, own bool) {
 }
 
 // update gives rows the columns that the statement has set in any of them.
-func (w *rowWriter) update(rows []ChangedRow, own bool) error {
+func (w *rowWriter) update(rows []changedRow, own bool) error {
 	if len(rows) == 0 {
 		return nil
 	}
@@ -374,14 +320,14 @@ func (w *rowWriter) update(rows []ChangedRow, own bool) error {
 	if len(set) == 0 { // it has written what was there
 		set = []int{w.harmless()}
 	}
-	assigned, wanted := make([]string, len(set)), ColumnSet(0)
+	assigned := make([]string, len(set))
 	for i, n := range set {
-		assigned[i], wanted = w.Columns[n], wanted|ColumnAt(n)
+		assigned[i] = w.Columns[n]
 	}
 	params := make([]types.Value, 0, (2+len(set))*len(rows))
 	row := make([]types.Value, len(w.Columns))
 	for i := range rows {
-		if err := w.read(&rows[i], wanted, row); err != nil {
+		if err := w.read(&rows[i], row); err != nil {
 			return err
 		}
 		params = w.found(params, &rows[i], own)
@@ -389,7 +335,7 @@ func (w *rowWriter) update(rows []ChangedRow, own bool) error {
 			params = append(params, row[n].Clone()) // The operation must not keep the other columns in memory.
 		}
 	}
-	w.add(raftlog.RowChange{Action: raftlog.Update, FromLast: own, ForUpdate: rows[0].ForUpdate, New: assigned}, len(rows), params)
+	w.add(raftlog.RowChange{Action: raftlog.Update, FromLast: own, New: assigned}, len(rows), params)
 	return nil
 }
 
@@ -405,14 +351,14 @@ func (w *rowWriter) harmless() int {
 }
 
 // insert stores rows. What is new in a table that numbers its rows has no number yet.
-func (w *rowWriter) insert(rows []ChangedRow) error {
+func (w *rowWriter) insert(rows []changedRow) error {
 	if len(rows) == 0 {
 		return nil
 	}
 	params := make([]types.Value, len(w.Columns)*len(rows))
 	for i := range rows {
 		row := params[i*len(w.Columns) : (i+1)*len(w.Columns)]
-		if err := w.read(&rows[i], ^ColumnSet(0), row); err != nil {
+		if err := w.read(&rows[i], row); err != nil {
 			return err
 		}
 		if !rows[i].Found && numbersRows(w.Layout) {
@@ -423,20 +369,8 @@ func (w *rowWriter) insert(rows []ChangedRow) error {
 	return nil
 }
 
-// read is Read, which is sure to have the values of some columns.
-func (w *rowWriter) read(row *ChangedRow, wanted ColumnSet, dst []types.Value) error {
-	if row.omitted&wanted == 0 {
-		return w.Read(row, dst)
-	}
-	image, err := RowImage(w.conn, w.name, row.After)
-	if err == nil && !decodesTo(image, dst) {
-		return fmt.Errorf("row %d of %s is not as it was written", row.After, w.name)
-	}
-	return err
-}
-
-// Read decodes what stays of a row: a value for each column. A long value that is in no key, and has not changed, may be NULL.
-func (t *TableChanges) Read(row *ChangedRow, dst []types.Value) error {
+// read decodes what stays of a row: a value for each column.
+func (t *tableChanges) read(row *changedRow, dst []types.Value) error {
 	rest := t.log.values[row.start:row.end]
 	for i := range dst {
 		if i == t.RowID {

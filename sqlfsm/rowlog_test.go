@@ -1,7 +1,6 @@
 package sqlfsm
 
 import (
-	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -9,9 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"polyreme/pgsql/types"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm/sqlite"
 )
 
 // rowTables are tables of each kind: with keys of their own, with numbered rows, with keys of
@@ -89,7 +86,7 @@ func TestRowChangesDoTheSame(t *testing.T) {
 			var statements, mixed raftlog.Entry
 			for step := range 1 + r.IntN(4) {
 				op := raftlog.Operation{Kind: raftlog.OpExec, Statement: step, SQL: randomWrite(r), Counts: true}
-				w.Record(math.MaxInt, nil)
+				keepRows(w)
 				_, failure := w.Run(&op)
 				changes, ok, err := recorded(w, step)
 				if err != nil {
@@ -165,7 +162,7 @@ func TestRowChangesConflict(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w.Record(math.MaxInt, nil)
+		keepRows(w)
 		for _, sql := range split(c.write) {
 			if _, err := w.Run(&raftlog.Operation{Kind: raftlog.OpExec, SQL: sql, Counts: true}); err != nil {
 				t.Fatalf("%s: %v", sql, err)
@@ -211,7 +208,7 @@ func TestRowChangesAreStaged(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w.Record(math.MaxInt, nil)
+		keepRows(w)
 		if _, err := w.Run(&raftlog.Operation{Kind: raftlog.OpExec, SQL: c.write}); err != nil {
 			t.Fatal(err)
 		}
@@ -238,52 +235,16 @@ func TestRowChangesAreStaged(t *testing.T) {
 	}
 }
 
-// recorded returns the row changes since Record; ok is false where they cannot take the place of their statement.
+// keepRows has a workspace keep its row changes, as apply does for a prepared transaction.
+func keepRows(w *Workspace) { w.view.executor.log = &rowLog{room: math.MaxInt} }
+
+// recorded returns the row changes since keepRows; ok is false where they cannot take the place of their statement.
 func recorded(w *Workspace, statement int) (operations []raftlog.Operation, ok bool, err error) {
-	changes, full := w.Changes()
-	if full != nil || changes.Foreign {
+	log := w.view.executor.log
+	w.view.executor.log = nil
+	if log.foreign {
 		return nil, false, nil
 	}
-	operations, err = w.RowOperations(changes, statement)
+	operations, err = w.view.executor.operationsOf(log, statement)
 	return operations, true, err
-}
-
-// The log of a workspace does not copy long values that stay, and its operations still have those that they need.
-func TestLongValuesStayInTheirTable(t *testing.T) {
-	for _, sql := range []string{
-		"UPDATE t1 SET c2 = c2 + 1",
-		"UPDATE t1 SET c4 = iif(c1 = 2, 'short', c4)", // One operation assigns the column in all rows.
-		"UPDATE t1 SET c3 = c3 || 'x'",                // The rows are deleted, and inserted again.
-		"UPDATE t1 SET c1 = c1 + 10",
-	} {
-		m := newMachine(t)
-		m.script("CREATE TABLE t1(c1 INTEGER PRIMARY KEY, c2 INT, c3 TEXT UNIQUE, c4 TEXT) STRICT",
-			"INSERT INTO t1 SELECT column1, 0, column1, printf('%.*c', 50000, char(96 + column1)) FROM (VALUES (1), (2), (3))")
-		w, err := m.Workspace(t.Context(), WorkspaceConfig{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		w.Record(math.MaxInt, nil)
-		if _, err := w.Run(&raftlog.Operation{Kind: raftlog.OpExec, SQL: sql}); err != nil {
-			t.Fatal(err)
-		}
-		if kept := len(w.view.executor.log.values); kept > 1000 {
-			t.Errorf("%s: the log has %d bytes", sql, kept)
-		}
-		operations, _, err := recorded(w, 0)
-		want, failure := queryRows(w.Conn, "SELECT * FROM t1")
-		if err = errors.Join(err, failure, w.Close()); err != nil {
-			t.Fatal(err)
-		}
-		m.must(&raftlog.Entry{Operations: operations})
-		if err := m.Read(t.Context(), func(conn *sqlite.Conn) error {
-			got, err := queryRows(conn, "SELECT * FROM t1")
-			if !slices.EqualFunc(got, want, func(a, b []types.Value) bool { return slices.EqualFunc(a, b, types.Value.Identical) }) {
-				t.Errorf("%s: the file has other rows than the workspace had", sql)
-			}
-			return err
-		}); err != nil {
-			t.Fatal(err)
-		}
-	}
 }

@@ -301,7 +301,7 @@ func (a *applier) explain(e *raftlog.Entry, op *raftlog.Operation, err error) (*
 			}
 		}
 		return nil
-	}, nil)
+	})
 }
 
 func failed(statement int, err *pgerr.Error) raftlog.Result {

@@ -137,9 +137,8 @@ func never() bool { return false }
 
 // explain is clientError with the values of a violated key. What again does is
 // undone. op is the operation that failed. A local fault on the
-// way is the error: a node must not answer less than the others. refused, unless it is nil, is told of
-// the row that an UPDATE was to give a key which is taken.
-func explain(conn *sqlite.Conn, format raftlog.Version, err error, op *raftlog.Operation, again rerun, refused func(*sqlite.Change)) (*pgerr.Error, error) {
+// way is the error: a node must not answer less than the others.
+func explain(conn *sqlite.Conn, format raftlog.Version, err error, op *raftlog.Operation, again rerun) (*pgerr.Error, error) {
 	client := new(pgerr.Error)
 	*client = *clientError(err)
 	violated, ok := violationOf(err)
@@ -156,7 +155,7 @@ func explain(conn *sqlite.Conn, format raftlog.Version, err error, op *raftlog.O
 				if op.Kind == raftlog.OpUniqueIndex {
 					return explainIndex(conn, client, op)
 				}
-				return explainUnique(conn, format, client, violated, again, refused)
+				return explainUnique(conn, format, client, violated, again)
 			case sqlite.CheckConstraint:
 				if watch != nil {
 					return watch.explain(conn, client, again)
@@ -193,7 +192,7 @@ func undone(conn *sqlite.Conn, explain func() error) error {
 // explainUnique finds the key that exists already: with OR REPLACE the failing
 // row is the first to be stored after a row of the table was deleted to make
 // room for it.
-func explainUnique(conn *sqlite.Conn, format raftlog.Version, client *pgerr.Error, violated sqlite.Constraint, again rerun, refused func(*sqlite.Change)) error {
+func explainUnique(conn *sqlite.Conn, format raftlog.Version, client *pgerr.Error, violated sqlite.Constraint, again rerun) error {
 	table := violated.Table
 	var index indexed
 	var err error
@@ -216,9 +215,6 @@ func explainUnique(conn *sqlite.Conn, format raftlog.Version, client *pgerr.Erro
 			row, replaced = t.old, append(replaced, t.old)
 		} else {
 			row, stored = t.new, true
-		}
-		if c.Op == sqlite.Update && refused != nil {
-			refused(c)
 		}
 	})
 	err = again(replacing, func() bool { return stored })

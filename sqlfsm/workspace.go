@@ -36,20 +36,14 @@ type Workspace struct {
 	Env    *builtin.Env
 	Index  raftlog.Index         // the last entry in the state
 	Schema raftlog.SchemaVersion // the schema's version in it
-	// Deferred tells whether a foreign key waits for the end of the transaction. It is nil while each does as it is
-	// declared. Operations that are recorded fail for the others, and their changes stay until they are rolled back.
-	Deferred func(constraint uint32) bool
 
-	immediate immediateKeys
-	store     *Store
-	lease     lease
-	view      *view
-	moment    raftlog.Moment
-	results   [1]raftlog.StatementResult
-	notified  notified
-	lowest    []map[string]int64 // that of rowWatch at each savepoint
-	failure   error              // of what was given a part of the changes (Record)
-	worked    int64              // about how many nanoseconds its operations took
+	store   *Store
+	lease   lease
+	view    *view
+	moment  raftlog.Moment
+	results [1]raftlog.StatementResult
+	lowest  []map[string]int64 // that of rowWatch at each savepoint
+	worked  int64              // about how many nanoseconds its operations took
 }
 
 // view is the connection of a workspace, used by one after the other.
@@ -126,7 +120,6 @@ func (s *Store) openView() (*view, error) {
 	v.executor.attach(conn, v.env)
 	v.executor.settings, v.executor.numbers, v.executor.unlinks = s.config.Settings, true, true
 	v.sequences = newSequences(conn)
-	v.executor.beginSet = v.sequences.mark
 	return v, nil
 }
 
@@ -150,7 +143,7 @@ func (p *pool) giveBackView(v *view, l *lease) error {
 	v.overlay.Pin(v.pin)
 	v.conn.SpillTo(nil)
 	v.env.Catalog, v.env.Session, v.env.Sequences, v.env.Clock = nil, nil, nil, nil
-	v.env.Transactions, v.executor.log = nil, nil
+	v.env.Transactions = nil
 	keep := p.finished(l) && err == nil
 	v.conn.ClearInterrupt()
 	p.mu.Lock()
@@ -175,7 +168,7 @@ func (w *Workspace) locate() (err error) {
 		return err
 	}
 	w.view.executor.begin(w.moment)
-	w.worked, w.lowest, w.immediate.keys = 0, nil, nil
+	w.worked, w.lowest = 0, nil
 	return nil
 }
 
@@ -195,12 +188,12 @@ func (w *Workspace) Rebase() error {
 
 // Run executes an operation. The result's Digest is what Operation.Expect must
 // hold for the operation to be validated when the transaction is applied. After
-// an error the operation has changed nothing, unless its sets are apart, or SQLite rolled the whole
+// an error the operation has changed nothing, unless it is an OpChangeRow, or SQLite rolled the whole
 // transaction back (Lost).
 func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) {
 	w.results[0] = raftlog.StatementResult{}
 	w.view.sequences.mark()
-	w.Env.Notifier = &w.notified
+	w.Env.Notifier = unsent{}
 	defer func() { w.Env.Notifier = nil }() // a query by other means notifies nobody
 	statementTime := w.Env.StatementTime
 	w.view.executor.next(op)
@@ -214,30 +207,22 @@ func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) 
 			return raftlog.StatementResult{}, w.Err(err)
 		}
 	}
-	watches, err := w.watchKeys(op)
-	if err != nil {
-		return raftlog.StatementResult{}, w.Err(err)
-	}
-	steps, work, rows := w.Conn.Stepped(), w.Conn.Worked(), w.Conn.TotalChanges()
+	steps, work := w.Conn.Stepped(), w.Conn.Worked()
 	w.view.executor.failedSet = 0
-	err = w.view.run(op, &w.results[0])
+	err := w.view.run(op, &w.results[0])
 	w.Conn.FloorForeignKeys()
-	op.Took = raftlog.Cost{Steps: w.Conn.Stepped() - steps, Work: w.Conn.Worked() - work, Rows: w.Conn.TotalChanges() - rows}
+	op.Took = raftlog.Cost{Steps: w.Conn.Stepped() - steps, Work: w.Conn.Worked() - work}
 	w.worked += op.Took.Work
 	if err != nil {
 		failed, set := *op, w.view.executor.failedSet
-		if op.Apart && set > 0 {
+		if op.Kind == raftlog.OpChangeRow && op.Sets > 0 && set > 0 {
 			width := len(op.Params) / op.Sets
-			failed.Params, failed.Sets, failed.Apart = op.Params[(set-1)*width:set*width], 1, false
+			failed.Params, failed.Sets = op.Params[(set-1)*width:set*width], 1
 		}
 		if err = w.clientError(&failed, err); op.Sets > 0 {
 			err = pgerr.AtRow(err, set)
 		}
-	}
-	if watches {
-		err = w.checkKeys(err)
-	}
-	if err != nil {
+
 		return raftlog.StatementResult{}, err
 	}
 	if op.Sequences {
@@ -254,9 +239,6 @@ func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) 
 
 // BeginStatement makes the next operation the first of its statement, as it will be in the log. Its random values depend on that.
 func (w *Workspace) BeginStatement() { w.view.executor.restart() }
-
-// Tally has the usage of the operations that run from now on reported, or none if tell is nil.
-func (w *Workspace) Tally(tell func(*sqlite.Usage)) { w.view.executor.tally = tell }
 
 // Costly tells whether applying what the workspace did takes long, so that others should
 // not wait for several such entries.
@@ -287,7 +269,7 @@ func (w *Workspace) clientError(op *raftlog.Operation, err error) (explained err
 	}
 	if clientError(err).Code == pgerr.UniqueViolation {
 		// The explanation replaces each row that is in the way. Foreign keys would search their tables for each, and act.
-		enforce, fault := w.RelaxKeys(true)
+		enforce, fault := w.relaxKeys()
 		if fault != nil {
 			return fault
 		}
@@ -305,23 +287,20 @@ func (w *Workspace) clientError(op *raftlog.Operation, err error) (explained err
 		w.view.executor.rerun(asItIs, nil)
 		restore()
 		return err
-	}, watch.log.refuse)
+	})
 	if fault != nil {
 		return fault
 	}
 	return client
 }
 
-// RelaxKeys switches foreign keys off, or else only defers them, until enforce is called. It is for operations that are
-// rolled back after that call.
-func (w *Workspace) RelaxKeys(off bool) (enforce func() error, err error) {
-	switch x := &w.view.executor; {
-	case off && !x.unchecked:
-		return x.enforce, x.other(&raftlog.Operation{Kind: raftlog.OpUncheck})
-	case !off && !x.deferring:
-		return x.checkAtOnce, x.other(&raftlog.Operation{Kind: raftlog.OpDefer})
+// relaxKeys switches foreign keys off until enforce is called. It is for operations that are rolled back before that call.
+func (w *Workspace) relaxKeys() (enforce func() error, err error) {
+	x := &w.view.executor
+	if x.unchecked {
+		return func() error { return nil }, nil
 	}
-	return func() error { return nil }, nil
+	return x.enforce, x.other(&raftlog.Operation{Kind: raftlog.OpUncheck})
 }
 
 // DrawFrom has nextval give the values of source, which the entry must bring when
@@ -355,7 +334,6 @@ func (w *Workspace) Savepoint(n int) error {
 func (w *Workspace) RollbackTo(n int) error {
 	w.view.sequences.forget()
 	w.view.executor.restart()
-	w.immediate.keys = nil
 	w.view.executor.lowest = maps.Clone(w.lowest[n])
 	return errors.Join(w.view.executor.enforce(), w.Conn.RollbackTo(savepointName(n)))
 }
@@ -400,7 +378,6 @@ func (w *Workspace) Close() error {
 		readers.finished(&w.lease)
 		return nil
 	}
-	v.executor.tally = nil // the next workspace is another client's
 	return readers.giveBackView(v, &w.lease)
 }
 

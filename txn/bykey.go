@@ -5,7 +5,9 @@ import (
 	"errors"
 
 	"polyreme/locks"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 	"polyreme/txn/rowlocks"
 )
 
@@ -92,4 +94,11 @@ func (l *firstLook) note(rows []rowlocks.Row, g locks.Grant) {
 		l.row = rows[0].Key
 	}
 	l.grant.Join(g)
+}
+
+// dependsOnData tells whether a statement with this failure might succeed on another state.
+func dependsOnData(failure error) bool {
+	code := pgerr.Code(failure)
+	byPolicy := code == pgerr.InsufficientPrivilege
+	return byPolicy || len(code) == 5 && code[0] == '2' && !sqlfsm.RowDiffers(failure)
 }

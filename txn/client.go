@@ -27,6 +27,7 @@ import (
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
+	"polyreme/txn/tablewriter"
 )
 
 // Log is where writes are ordered and reads learn how new their data must be.
@@ -148,6 +149,8 @@ type Client struct {
 	oids           catalog.OIDs // for the objects that it makes
 	functions      catalogFunctions
 	formulas       formulaEnv
+	foreignKeys    tablewriter.ForeignKeys
+	hasher         sqlfsm.RowHasher
 	watcher        sqlite.Watcher
 	stepping       *resultset.Query // that computes a row now, unless it has been put aside
 	pinned         *resultset.Query // on whose state the queries of a STABLE function run, or nil

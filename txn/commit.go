@@ -4,9 +4,11 @@ import (
 	"context"
 
 	"polyreme/locks"
+	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/notify"
+	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
 
@@ -70,8 +72,6 @@ func (t *Transaction) commitScript(ctx context.Context) error { return t.inspect
 
 // logScript has the log take the script.
 func (t *Transaction) logScript(ctx context.Context) error {
-	t.duties.due = true
-	defer func() { t.duties.due = false }() // Held writes may run once more.
 	if !t.script.Writes() {
 		if t.xact == 0 {
 			return nil
@@ -112,7 +112,7 @@ func (t *Transaction) logScript(ctx context.Context) error {
 	return script.Conflict(nil)
 }
 
-// beforeEntry checks what was left for the end, and takes the locks that the entry needs on its way.
+// beforeEntry takes the locks that the entry needs on its way.
 func (t *Transaction) beforeEntry(ctx context.Context) error {
 	if !t.script.Writes() {
 		return nil
@@ -121,9 +121,6 @@ func (t *Transaction) beforeEntry(ctx context.Context) error {
 		if err := t.confirm(ctx); err != nil {
 			return err
 		}
-	}
-	if err := t.checkDeferred(ctx); err != nil {
-		return err
 	}
 	t.stopIdleTimer()
 	for _, st := range t.script.Steps {
@@ -170,11 +167,24 @@ func (t *Transaction) explainConflict(ctx context.Context, result *raftlog.Resul
 	if err := t.rebaseOnNewest(ctx); err != nil && pgerr.Code(err)[:1] != "5" {
 		return err
 	} else if err == nil {
-		if err := t.checkForeignKeys(ctx, nil); err != nil {
+		if err := t.checkAsApply(ctx); err != nil {
 			return err
 		}
 	}
 	return t.refusal(result)
+}
+
+// checkAsApply checks the foreign keys of a workspace that has the newest state, as apply does. They hold unless locks were lost.
+func (t *Transaction) checkAsApply(ctx context.Context) error {
+	raw := t.space.CheckConstraints()
+	if pgerr.Code(raw) != pgerr.ForeignKeyViolation {
+		return raw
+	}
+	cat, err := t.Catalog(ctx)
+	if err != nil {
+		return err
+	}
+	return t.overlooked(plan.TranslateError(cat, nil, pgerr.From(raw), plans.RawValues, t.ValueEnv(cat)), raw)
 }
 
 // refusal is the error for an entry that the log has not taken.

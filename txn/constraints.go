@@ -7,16 +7,14 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
 
-// At the log foreign keys are checked at the end of the entry in any case. So DEFERRED is an operation of the
-// transaction, which keeps SQLite from checking any, and the workspace checks those that are not deferred after each
-// statement. Constraint triggers wait (pending.go), and run as the last statements before COMMIT.
+// The events of a deferred constraint wait (pending.go), and are the last statements before COMMIT. Apply checks the foreign keys of row
+// changes at the end of the entry in any case. DEFERRED is also an operation of the transaction, which has it do the same for DDL.
 
 // constraints says when those of a transaction are checked. A copy stays as it is.
 type constraints struct {
@@ -60,10 +58,7 @@ func (t *Transaction) SetConstraints(ctx context.Context, p *Portal, some []uint
 		named[oid] = deferred
 	}
 	if c.named = named; !deferred {
-		if err := t.fireDeferred(ctx, t.Deferred); err != nil {
-			return err
-		}
-		return t.checkImmediate(ctx)
+		return t.fireDeferred(ctx, t.Deferred)
 	}
 	if !t.hasWorkspace() {
 		if err := t.freshen(ctx); err != nil {
@@ -80,35 +75,4 @@ func (t *Transaction) SetConstraints(ctx context.Context, p *Portal, some []uint
 	}
 	t.script.Push(st)
 	return nil
-}
-
-// checkImmediate looks at the open foreign keys that are not deferred any more.
-func (t *Transaction) checkImmediate(ctx context.Context) error {
-	if t.space == nil {
-		return nil
-	}
-	cat, err := t.Catalog(ctx)
-	if err != nil {
-		return err
-	}
-	if err := t.checkForeignKeys(ctx, t.deferredKeys(cat)); err != nil || !t.oneSnapshot() || !t.duties.unchecked {
-		return err
-	}
-	return t.tryNewestState(ctx, 0)
-}
-
-// Violates tells whether the transaction has left rows that violate a deferred foreign key.
-func (t *Transaction) Violates(k *catalog.Constraint) bool {
-	return t.hasWorkspace() && t.Deferred(k) && pgerr.Code(t.space.CheckConstraints(func(oid uint32) bool { return oid != k.OID })) == pgerr.ForeignKeyViolation
-}
-
-// deferredKeys is Deferred by the OIDs of a catalog. It is nil before SET CONSTRAINTS.
-func (t *Transaction) deferredKeys(cat *catalog.Catalog) func(constraint uint32) bool {
-	if t.constraints.named == nil {
-		return nil
-	}
-	return func(oid uint32) bool {
-		_, k := cat.ConstraintByOID(oid)
-		return k != nil && t.Deferred(k)
-	}
 }

@@ -4,6 +4,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
@@ -62,7 +63,10 @@ func (c *Client) firstOwn(table uint32) int64 {
 	if c.tx == nil {
 		return 0
 	}
-	return c.tx.RowAt(table, 0)
+	if row := c.tx.RowAt(table, sqlfsm.FirstOwnPlace); row != sqlfsm.FirstOwnPlace {
+		return row
+	}
+	return 0
 }
 
 // checkCtids refuses to lock a row that was found by a ctid, if others have given that ctid to it since the client may have learned it.

@@ -15,8 +15,9 @@
 // The query stays on the old state, and computes only the changed rows again. That is
 // PostgreSQL's READ COMMITTED (manual, 13.2.1). A transaction that keeps one snapshot stays on it, and fails if the rows have changed (validate.go).
 // The host fires the triggers and follows the foreign keys. It holds the changed rows back until they are many or a statement
-// could see them (unwritten.go). Then SQLite stores them in the workspace, and the transaction asks for the locks of their new keys
-// and of the rows that they refer to, in one message (writing.go). The rows of a simple COPY are stored in the same way.
+// could see them (unwritten.go). Then the table writer locks their new keys and the rows that they refer to, in one message, and
+// decides on them (rows.go, package tablewriter). The workspace stores the changes, and the script keeps them for the log (writerhost.go).
+// The rows of COPY and of CREATE TABLE AS go through the table writer, too.
 //
 // Straight to the log (straight.go). A simple write names its rows by key or VALUES, and the schema adds nothing to it that
 // SQLite cannot do. One outside of a block that asks nothing of its session is held until its transaction ends and then runs on every node

@@ -52,26 +52,25 @@ func (l *Load) Close() {
 // triggers have left out.
 func (l *Load) Finish(ctx context.Context) (skipped int64, err error) {
 	p := l.portal
-	if p.copied.rows == 0 && p.Plan.Modify == nil {
+	if p.copied.rows == 0 && p.Plan.SelfContained {
 		return 0, nil
 	}
 	rows := p.copied.rows
-	if l.batches == 1 && p.Plan.Modify == nil { // so few may go straight to the log
+	if l.batches == 1 && p.Plan.SelfContained && l.client.tx == nil { // so few may go straight to the log
 		if err := p.Copied(func(values []types.Value, rows int) error { p.Params, p.sets = values, rows; return nil }); err != nil {
 			return 0, err
 		}
 		p.copied.rows = 0
 	}
-	alone := l.client.tx == nil
 	result, _, err := l.client.Write(ctx, p, true, nil)
-	if alone && p.copied.rows == 0 && err != nil && ofOneRow(pgerr.From(err)) && pgerr.From(err).Row == 0 { // the log does not tell which
+	if p.copied.rows < rows && err != nil && ofOneRow(pgerr.From(err)) && pgerr.From(err).Row == 0 { // the log does not tell which
 		p.Params, p.sets, p.copied.rows = nil, 0, rows
 		result, _, err = l.client.Write(ctx, p, true, nil)
 	}
 	if p.Plan.Modify == nil {
 		return 0, err
 	}
-	return int64(p.copied.rows) - result.Changed, err
+	return int64(rows) - result.Changed, err
 }
 
 // ofOneRow tells whether a constraint has failed that is tested as each row arrives.

@@ -220,8 +220,6 @@ type sealed struct {
 func (t *Transaction) sealLocal(ctx context.Context) (err error) {
 	if t.created = t.script.Created(); t.localState() == nil {
 		return nil
-	} else if err := t.checkLocalKeys(ctx); err != nil {
-		return err
 	} else if err := t.endLocal(ctx); err != nil {
 		return err
 	}
@@ -237,16 +235,6 @@ func (t *Transaction) sealLocal(ctx context.Context) (err error) {
 		t.sealed.pages, err = t.space.Conn.SealLocal()
 	}
 	return err
-}
-
-// checkLocalKeys checks the deferred foreign keys of a transaction that has changed local tables. The log cannot do that for these.
-func (t *Transaction) checkLocalKeys(ctx context.Context) error {
-	if !t.script.ChangesLocal() {
-		return nil
-	} else if err := t.ensureWorkspace(ctx); err != nil {
-		return err
-	}
-	return t.checkDeferred(ctx)
 }
 
 // endLocal drops and empties the local tables with ON COMMIT.
@@ -339,7 +327,6 @@ func (t *Transaction) replicate(ctx context.Context, p *Portal, all bool) (err e
 		return err
 	}
 	rows.Plan, rows.Catalog = creation.WithoutKeys(), t.withLocal(t.schema()) // A row may come before the one that it refers to.
-	rows.Open = t.space.Conn.DeferredForeignKeys()
 	if err := t.tryStep(ctx, rows); err != nil {
 		return err
 	}

@@ -15,6 +15,7 @@ import (
 	"polyreme/txn/resultset"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
+	"polyreme/txn/tablewriter"
 )
 
 // The locks of the rows that a query finds
@@ -191,7 +192,7 @@ func (k *locking) isShared(in *space, row rowlocks.Row) bool {
 
 // isNew tells whether the transaction has inserted a row of a workspace itself.
 func (k *locking) isNew(in *space, row rowlocks.Row) bool {
-	return in.Numbers(row.Key.Relation, row.Key.Row) || (rowlocks.Scope{Holder: k.tx.locks}).Inserted(k.tableOf(row).relation, row.Key.Row)
+	return in.Numbers(row.Key.Relation, row.Key.Row) || tablewriter.Inserted(k.tx.locks, k.tableOf(row).relation, row.Key.Row)
 }
 
 // follow finds the rows in the workspace that the transaction stands on, and gives up the locks of the places that they have left.
@@ -396,7 +397,7 @@ func (t *Transaction) keepLocked(ctx context.Context, p *Portal, rows []rowlocks
 	if !stale || len(rows) == 0 {
 		return nil
 	}
-	if t.validation.due = true; !t.repeatableRead() { // the write finds out
+	if !t.repeatableRead() { // The table writer finds out.
 		return nil
 	}
 	changed, err := t.changedRows(ctx, rowlocks.ItemsOf(rows)) // before a trigger sees them

@@ -8,19 +8,20 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
 	"polyreme/sqlfsm/spill"
+	"polyreme/txn/tablewriter"
 )
 
 // Events that wait for a deferred constraint
 //
 // They are the records of one spool, in memory up to work_mem. Each begins with the number of its duty.
 
-// Duty is what is to be done for each of many events: a trigger is fired, or the query of a constraint runs. With neither, the parents
-// of a foreign key are locked (deferredkeys.go).
+// Duty is what is to be done for each of many events: a trigger is fired, the query of a constraint runs, or a foreign key is checked.
 type Duty struct {
 	Constraint *catalog.Constraint
 	Of         *plan.RowChange
 	Trigger    *plan.RowTrigger
 	Query      *plan.Formula
+	Key        *plan.Reference
 	Role       uint32 // the trigger runs as this role; 0 for the role of that moment
 }
 
@@ -31,16 +32,13 @@ type Fulfil func(ctx context.Context, events [][]byte) error
 type duties struct {
 	numbers map[Duty]int
 	list    []duty
-	events  *spill.Spool // nil before the first
-	firing  bool         // some of them are being fulfilled
-	due     bool         // COMMIT has fulfilled all of them, and no constraint is deferred any more
-	// unchecked tells that a deferred foreign key was not checked when the script ran on a newer state.
-	unchecked bool
+	events  *spill.Spool      // nil before the first
+	tally   tablewriter.Tally // of the checks of foreign keys
 }
 
 type duty struct {
-	constraint *catalog.Constraint
-	fulfil     Fulfil
+	Duty
+	fulfil Fulfil
 }
 
 // pending says which of the events wait. A copy stays as it is.
@@ -67,7 +65,7 @@ const eventsAhead = 64 << 10
 func (t *Transaction) Defer(d Duty, fulfil Fulfil, event []byte) error {
 	number, known := t.duties.numbers[d]
 	if !known {
-		number = t.newDuty(d.Constraint, fulfil)
+		number = t.newDuty(d, fulfil)
 		t.duties.numbers[d] = number
 	}
 	return t.postpone(append(binary.AppendUvarint(nil, uint64(number)), event...))
@@ -75,17 +73,17 @@ func (t *Transaction) Defer(d Duty, fulfil Fulfil, event []byte) error {
 
 // DeferOnce is Defer for something that has no events.
 func (t *Transaction) DeferOnce(k *catalog.Constraint, do func(context.Context) error) error {
-	number := t.newDuty(k, func(ctx context.Context, _ [][]byte) error { return do(ctx) })
+	number := t.newDuty(Duty{Constraint: k}, func(ctx context.Context, _ [][]byte) error { return do(ctx) })
 	return t.postpone(binary.AppendUvarint(nil, uint64(number)))
 }
 
-func (t *Transaction) newDuty(k *catalog.Constraint, fulfil Fulfil) (number int) {
+func (t *Transaction) newDuty(what Duty, fulfil Fulfil) (number int) {
 	d := &t.duties
 	if d.events == nil {
 		d.numbers, d.events = map[Duty]int{}, t.Space().NewSpool(t.Threshold(t.settings.WorkBytes))
 		t.files = append(t.files, d.events)
 	}
-	d.list = append(d.list, duty{k, fulfil})
+	d.list = append(d.list, duty{what, fulfil})
 	return len(d.list) - 1
 }
 
@@ -111,13 +109,11 @@ func (c *Client) DeferredTriggers() int {
 // fireDeferred does what the events wait for, also those that it defers, but for those that wait on.
 func (t *Transaction) fireDeferred(ctx context.Context, waits func(*catalog.Constraint) bool) error {
 	var left pending
-	defer func(was bool) { t.duties.firing = was }(t.duties.firing)
-	t.duties.firing = true
 	for t.constraints.pending.count > 0 {
 		due := t.constraints.pending
 		t.constraints.pending = pending{}
 		err := t.duties.each(due, func(d duty, where span, events [][]byte) error {
-			if waits != nil && waits(d.constraint) {
+			if waits != nil && waits(d.Constraint) {
 				left.add(where, len(events))
 				return nil
 			}

@@ -30,10 +30,6 @@ type Portal struct {
 	Cursor bool
 	// Sparing tells that the client may want only the first rows. See computesOnDemand.
 	Sparing bool
-	// Earlier, of a part that writes rows, is how many its statement has written before.
-	Earlier int
-	// Continues tells that its statement has more such parts. Their keys then wait for the indexes until StoreKeys, or until a query starts.
-	Continues bool
 	// Planned, unless it is nil, is what the executor runs for the plan's query.
 	Planned *planner.Query
 
@@ -63,30 +59,6 @@ func (p *Portal) operations(number int) []raftlog.Operation {
 		operations[0].Sets = p.sets
 	}
 	return operations
-}
-
-// expand gives the first of the operations of a COPY FROM once for each batch of its rows, and all others as they are.
-func (p *Portal) expand(operations []raftlog.Operation) source {
-	if p.copied.rows == 0 {
-		return allOf(operations)
-	}
-	return func(do func(*raftlog.Operation) error) error {
-		before := 0
-		err := p.Copied(func(values []types.Value, rows int) error {
-			op := operations[0]
-			op.Params, op.Sets, op.Apart = values, rows, true
-			err := do(&op)
-			if err != nil && pgerr.From(err).Row > 0 {
-				return pgerr.AtRow(err, before+pgerr.From(err).Row)
-			}
-			before += rows
-			return err
-		})
-		if err != nil {
-			return err
-		}
-		return allOf(operations[1:])(do)
-	}
 }
 
 // Returned gives all rows of its write, of which the result has the last, unless its query is still running.

@@ -7,6 +7,7 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
@@ -16,6 +17,8 @@ import (
 type Probes struct {
 	// Inspect, unless it is nil, is called when a transaction that has a workspace begins to commit.
 	Inspect func(View) Inspection
+	// Overlooked, unless it is nil, is told of each violated constraint that SQLite finds after the table writer has passed its row.
+	Overlooked func(violation error)
 	// MemoryDivisor, unless it is 0, divides each size from which data count as large. The settings keep their values,
 	// and so do the limits beyond which a statement is refused.
 	MemoryDivisor int64
@@ -47,6 +50,14 @@ func (c *Client) Threshold(bytes int64) int64 {
 		return max(bytes/divisor, 1)
 	}
 	return bytes
+}
+
+// overlooked returns the client's error for a failure of SQLite's, and tells the tests if that is a violation.
+func (t *Transaction) overlooked(client, raw error) error {
+	if tell := t.node.Probes.Overlooked; tell != nil && pgerr.From(raw).Schema == sqlfsm.RawSchema {
+		tell(client)
+	}
+	return client
 }
 
 // inspected runs a commit under the node's inspection, if there is one.

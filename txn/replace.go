@@ -24,7 +24,7 @@ import (
 // of the old one. Meanwhile the entries of others that change the table wait (locks.Replacing). Their statements do not: rows
 // keep their rowids, so what these have done fits afterwards. Of a table that is large beside its changes only these go ahead (patch.go).
 //
-// The entry checks no foreign key. The workspace has, and the transaction has the locks that keep them true. So it has the
+// The entry checks no foreign key. The table writer has, and the transaction has the locks that keep them true. So it has the
 // condition that its node has not been without locks at any time.
 
 // replaceTables has those go ahead that the entry would take long for, and leaves the rest in the script.
@@ -99,16 +99,10 @@ func (t *Transaction) standOnNewest(ctx context.Context, tables []uint32) error 
 	if !t.node.Store.Changed(t.existing(tables), t.space.Index) {
 		return nil
 	}
-	t.duties.due = false // A deferred key has to hold only after the last step.
-	err := t.rebase(ctx)
-	if t.duties.due = true; err != nil {
+	if err := t.rebase(ctx); err != nil {
 		return err
 	}
-	violation := t.checkForeignKeys(ctx, nil)
-	if violation == nil {
-		return nil
-	}
-	return cmp.Or(t.rebase(ctx), violation) // The step at which the key fails tells whether that is a conflict.
+	return t.checkAsApply(ctx)
 }
 
 // sentAhead are the tables that go ahead of an entry.

@@ -5,18 +5,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"math"
-	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/effect"
-	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
-	"polyreme/txn/plans"
-	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
 
@@ -159,46 +153,7 @@ func (r *replayer) run(ctx context.Context, st *script.Step) error {
 	if err := r.operations(ctx, st, allOf(st.Operations)); err != nil {
 		return err
 	}
-	if st.Form == script.Rows && !st.Open { // others may have given a row children, or taken its parent
-		if err := r.checkKeys(st); err != nil {
-			return t.replayError(st, err)
-		}
-	}
 	return r.operations(ctx, st, allOf(st.Sequences))
-}
-
-// checkKeys checks the foreign keys after a step. Of several that are violated it reports the oldest, which PostgreSQL comes to first.
-func (r *replayer) checkKeys(st *script.Step) (violation error) {
-	for oldest := uint32(math.MaxUint32); ; {
-		err := r.tx.space.CheckConstraints(func(constraint uint32) bool { return constraint >= oldest || r.defers(st, constraint) })
-		if pgerr.Code(err) != pgerr.ForeignKeyViolation {
-			return cmp.Or(err, violation)
-		}
-		key := rowlocks.ViolatedKey(pgerr.From(err))
-		if key >= oldest {
-			return violation
-		}
-		violation, oldest = err, key
-	}
-}
-
-// defers tells whether the check of a foreign key for the rows of a step is yet to come. Until then others may take their parents, or
-// give them children.
-func (r *replayer) defers(st *script.Step, constraint uint32) bool {
-	d := &r.tx.duties
-	_, k := st.Catalog.ConstraintByOID(constraint)
-	if k == nil || d.due || !r.tx.Deferred(k) && !(d.firing && k.Deferrable) || r.tx.oneSnapshot() && actsAtOnce(st, k) {
-		return false
-	}
-	d.unchecked = true
-	return true
-}
-
-// actsAtOnce tells whether a step takes keys away for which a foreign key has an action. Only NO ACTION can be deferred.
-func actsAtOnce(st *script.Step, k *catalog.Constraint) bool {
-	const noAction = 'a'
-	p := st.Plan
-	return slices.Contains(st.Tables, k.RefRelation) && (p.Effects.Has(effect.Deletes) && k.OnDelete != noAction || p.Rekeys && k.OnUpdate != noAction)
 }
 
 // spilled runs the operations that a step has in a file.
@@ -246,7 +201,7 @@ func (r *replayer) operations(ctx context.Context, st *script.Step, operations s
 		got, err := t.runOperation(st, &op)
 		switch {
 		case err != nil:
-			return r.failure(st, t.workspaceFailed(ctx, err))
+			return t.replayError(st, t.workspaceFailed(ctx, err))
 		case op.Expect == nil || bytes.Equal(op.Expect, got.Digest):
 			given.Took = op.Took
 			return nil
@@ -257,21 +212,8 @@ func (r *replayer) operations(ctx context.Context, st *script.Step, operations s
 	})
 }
 
-// failure is replayError, with the locks that wait for a row which has the key.
-func (r *replayer) failure(st *script.Step, raw error) error {
-	t := r.tx
-	err := t.replayError(st, raw)
-	if t.space != nil && pgerr.Code(raw) == pgerr.UniqueViolation {
-		there := rowlocks.Scope{Workspace: t.space.Workspace, Plan: st.Plan, Private: t.private}
-		if waits, _ := there.InTheWay(rowlocks.Violation(raw)); waits != nil { // without them it fails at once
-			return obstructed{err, waits}
-		}
-	}
-	return err
-}
-
 // replayError returns the client's error for a step that fails on a newer state. As in PostgreSQL, that is 40001 where the statement
-// would have acted otherwise: a parent has gone, a cascade would reach more rows, or ON CONFLICT would find a row.
+// would have acted otherwise: its row has changed, or ON CONFLICT would find a row.
 func (t *Transaction) replayError(st *script.Step, err error) error {
 	e, ok := errors.AsType[*pgerr.Error](err)
 	switch {
@@ -280,23 +222,6 @@ func (t *Transaction) replayError(st *script.Step, err error) error {
 	case !ok || e.Schema != sqlfsm.RawSchema:
 	case e.Code == pgerr.UniqueViolation && st.Plan.Upserts() && !st.Plan.Merges():
 		return script.Conflict(st)
-	case e.Code == pgerr.ForeignKeyViolation && forbidsDelete(cmp.Or(t.current, st).Plan, e):
-		e.DataType = sqlfsm.RawReferenced
-	case e.Code == pgerr.ForeignKeyViolation && t.oneSnapshot() && (mayWrite(st, e.Table) || mayWrite(t.current, e.Table)):
-		return script.Conflict(st)
 	}
 	return t.translate(st.Plan, err)
-}
-
-// forbidsDelete tells whether a DELETE has violated a foreign key to its table that has no action.
-func forbidsDelete(p *plans.Plan, violation *pgerr.Error) bool {
-	_, deletes := p.Raw.Stmt.(*ast.DeleteStmt)
-	_, k := p.Catalog.ConstraintByOID(rowlocks.ViolatedKey(violation))
-	return deletes && k != nil && k.RefRelation == p.Target && (k.OnDelete == 'a' || k.OnDelete == 'r')
-}
-
-// mayWrite tells whether the statement of a step, or an action of a foreign key for it, may write to the table with a physical name. There may be no step.
-func mayWrite(st *script.Step, physical string) bool {
-	named := func(oid uint32) bool { return catalog.TablePhysical(oid) == physical }
-	return st != nil && (named(st.Plan.Target) || slices.ContainsFunc(st.Plan.MayWrite, named))
 }

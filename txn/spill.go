@@ -5,8 +5,8 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/spill"
 )
 
@@ -92,9 +92,9 @@ func (c *Client) stepsBytes() int64 { return c.Threshold(c.settings.WorkspaceByt
 func (c *Client) rowsBytes() int64  { return c.Threshold(c.settings.WorkspaceBytes / 64) }
 
 // spillsAtOnce tells whether the changes of a step had better go to the file right away: they are many, and so were earlier ones.
-func (t *Transaction) spillsAtOnce(changes sqlfsm.Changes) bool {
+func (t *Transaction) spillsAtOnce(rows int) bool {
 	const manyRows = 1000
-	return changes.Len() >= manyRows && t.script.Bytes() > t.rowsBytes()
+	return rows >= manyRows && t.script.Bytes() > t.rowsBytes()
 }
 
 // makeRoom comes before a step. It refuses that where what cannot go to a file has all the memory that it may.
@@ -109,7 +109,11 @@ func (t *Transaction) makeRoom() error {
 		}
 	}
 	if t.script.Bytes() > t.settings.WorkspaceBytes {
-		return sqlfsm.ErrTooManyRows
+		return errTooManyRows
 	}
 	return nil
 }
+
+// errTooManyRows refuses a statement that would have to keep too much in memory.
+var errTooManyRows = pgerr.New(pgerr.OutOfMemory, "the statement keeps more rows than fit into polyreme.workspace_mem").
+	WithHint("Split it into smaller ones, or raise polyreme.workspace_mem.")

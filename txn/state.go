@@ -70,11 +70,17 @@ func (t *Transaction) behind(ctx context.Context, p *plans.Plan) (bool, error) {
 	if len(p.Touches) == 0 && !p.Effects.Has(effect.SequenceRows|effect.ReadsByCalls) {
 		return false, nil
 	}
+	index, err := t.acknowledgedIndex(ctx)
+	return err == nil && t.lacks(index, p), err
+}
+
+// acknowledgedIndex returns a state of this node that has all that was acknowledged before the statement, and all that it has waited for.
+func (t *Transaction) acknowledgedIndex(ctx context.Context) (raftlog.Index, error) {
 	if err := t.outlastAll(ctx); err != nil {
-		return false, err
+		return 0, err
 	}
 	err := t.reach(ctx, raftlog.Interest{})
-	return err == nil && t.lacks(max(t.acknowledged, t.index, t.admitted), p), err
+	return max(t.acknowledged, t.index, t.admitted), err
 }
 
 // outdated tells whether the workspace lacks what the last holders of some locks did to a table that a

@@ -1,18 +1,15 @@
 package txn
 
 import (
-	"cmp"
 	"context"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm"
-	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
 
-// Writes that have no ModifyTable: DDL, a simple COPY, and queries that draw from sequences or notify
+// Writes that have no ModifyTable: DDL, and queries that draw from sequences or notify
 
 // runWrite runs a write in the workspace as it is, and makes it a part of the transaction.
 func (t *Transaction) runWrite(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
@@ -20,10 +17,8 @@ func (t *Transaction) runWrite(ctx context.Context, p *Portal) (result raftlog.S
 	case p.Plan.DoesNothing(): // It leaves no step, so it is never planned again.
 	case p.Plan.AsStatement():
 		result, err = t.runStatement(ctx, p)
-	case p.Plan.Target == 0:
-		result, err = t.runQuery(ctx, p)
 	default:
-		result, err = t.writing(p).write(ctx)
+		result, err = t.runQuery(ctx, p)
 	}
 	return result, t.translate(p.Plan, err)
 }
@@ -58,20 +53,11 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	if t.script.Push(st); p.Plan.Fill == nil {
 		return result, nil
 	}
-	rows := t.step(p, script.Rows)
-	rows.Catalog = cmp.Or(p.Plan.NewCatalog, p.Plan.Catalog)
-	fill := plans.FillOperation(p.Plan.Statement, p.Params, rows.Number)
-	if fill == nil {
-		return result, nil
+	rows, err := t.fill(ctx, p)
+	if !p.Plan.Fill.Counts {
+		rows = 0
 	}
-	result, changes, err := t.record(ctx, rows, allOf([]raftlog.Operation{*fill}), func(part sqlfsm.Changes) error { return t.spillRows(rows, part) })
-	if err == nil {
-		err = t.takeRows(rows, changes)
-	}
-	if err == nil {
-		t.push(rows)
-	}
-	return result, err
+	return raftlog.StatementResult{Changed: rows}, err
 }
 
 // runQuery runs a query that draws from sequences or notifies.

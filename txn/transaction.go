@@ -13,7 +13,6 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/notify"
 	"polyreme/sqlfsm"
-	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
 
@@ -48,12 +47,11 @@ type Transaction struct {
 
 	script      script.Script
 	savepoints  []savepoint
-	held        []heldWrite         // the last steps of the script, which have not run yet
-	current     *script.Step        // that runs now, or nil
-	replaying   bool                // it has run before
-	unwritten   []*Unwritten        // of the statements that run, the outermost first
-	writes      int                 // counts its statements that have changed rows
-	missed      rowlocks.References // of the statements that run (parents.go)
+	held        []heldWrite  // the last steps of the script, which have not run yet
+	current     *script.Step // that runs now, or nil
+	replaying   bool         // it has run before
+	unwritten   []*Unwritten // of the statements that run, the outermost first
+	writes      int          // counts its statements that have changed rows
 	sequences   ownSequences
 	constraints constraints
 	duties      duties
@@ -66,9 +64,9 @@ type Transaction struct {
 	standing    raftlog.Condition
 	reader      *sqlfsm.Reader // the one snapshot of a transaction that keeps one, unless its workspace does
 	seen        seen
-	provisional []uint32  // tables and sequences (rewrite.go)
-	awaitedRow  locks.Key // the last row that its write has waited for: FOR KEY SHARE, or while another had only locked it
-	validation  validation
+	provisional []uint32      // tables and sequences (rewrite.go)
+	awaitedRow  locks.Key     // the last row that its write has waited for: FOR KEY SHARE, or while another had only locked it
+	validating  time.Duration // All early validations have taken this long.
 	reads       heldReads
 	hot         hotRows
 
@@ -202,6 +200,13 @@ func (t *Transaction) repeatableRead() bool { return t.Isolation == ast.Repeatab
 // step makes the step of a statement that runs in the workspace only.
 func (t *Transaction) step(p *Portal, form script.Form) *script.Step {
 	return &script.Step{Form: form, Number: t.script.PrivateNumber(), Plan: p.Plan, Settings: t.settings, Catalog: p.Plan.Catalog}
+}
+
+// push adds a step to the script, unless nothing is left of it.
+func (t *Transaction) push(st *script.Step) {
+	if st.Operates() || len(st.Notified)+len(st.Sequences)+len(st.Reads) > 0 {
+		t.script.Push(st)
+	}
 }
 
 // statementStep makes the step of a statement that the log runs.

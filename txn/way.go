@@ -22,7 +22,7 @@ const (
 
 	// Writes.
 	writeStraight  // held, and to the log with the end of the transaction
-	writeWorkspace // in the workspace: DDL, and the rows of a simple COPY
+	writeWorkspace // in the workspace: DDL, and queries that draw or notify
 	writeModify    // there, by the executor
 )
 

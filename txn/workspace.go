@@ -112,28 +112,11 @@ func (t *Transaction) inWorkspace() bool { return t.space != nil || t.state != 0
 // run runs operations of a step, whose digests become what they must give when they run again.
 // SQLite ends the whole transaction when a write is interrupted or a temporary file fails: the
 // workspace is dropped then, and made again by ROLLBACK TO.
-func (t *Transaction) run(ctx context.Context, st *script.Step, operations []raftlog.Operation) (raftlog.StatementResult, error) {
-	return t.runEach(ctx, st, allOf(operations))
-}
-
-// source gives do one operation after the other.
-type source func(do func(*raftlog.Operation) error) error
-
-func allOf(operations []raftlog.Operation) source {
-	return func(do func(*raftlog.Operation) error) (err error) {
-		for i := 0; err == nil && i < len(operations); i++ {
-			err = do(&operations[i])
-		}
-		return err
-	}
-}
-
-// runEach is run for operations that need not be in memory together.
-func (t *Transaction) runEach(ctx context.Context, st *script.Step, operations source) (result raftlog.StatementResult, err error) {
+func (t *Transaction) run(ctx context.Context, st *script.Step, operations []raftlog.Operation) (result raftlog.StatementResult, err error) {
 	defer t.running(st)()
 	t.watcher.Begin(ctx, t.space.Conn)
 	defer t.watcher.End()
-	err = t.eachOf(st, operations, func(op *raftlog.Operation) error {
+	err = t.eachOf(st, allOf(operations), func(op *raftlog.Operation) error {
 		got, err := t.runOperation(st, op)
 		if err != nil {
 			return t.workspaceFailed(ctx, err)
@@ -150,6 +133,18 @@ func (t *Transaction) runEach(ctx context.Context, st *script.Step, operations s
 		return nil
 	})
 	return result, err
+}
+
+// source gives do one operation after the other.
+type source func(do func(*raftlog.Operation) error) error
+
+func allOf(operations []raftlog.Operation) source {
+	return func(do func(*raftlog.Operation) error) (err error) {
+		for i := 0; err == nil && i < len(operations); i++ {
+			err = do(&operations[i])
+		}
+		return err
+	}
 }
 
 // StoreKeys ends sqlite.Conn.PostponeKeys, if there still is a workspace.

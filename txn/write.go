@@ -3,7 +3,6 @@ package txn
 import (
 	"cmp"
 	"context"
-	"errors"
 
 	"polyreme/locks"
 	"polyreme/pgsql/parse/ast"
@@ -152,10 +151,11 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 	if t.awaitedRow = (locks.Key{}); p.Plan.Target != 0 {
 		t.writes++
 	}
+	if err := t.ByExecutor(ctx, p); err != nil { // It may have become simple in the schema of that state.
+		return result, err
+	}
 	if p.Plan.Modify == nil {
-		if result, err = t.runWrite(ctx, p); !errors.Is(err, errModify) {
-			return result, err
-		}
+		return t.runWrite(ctx, p)
 	}
 	if p.Plan.GoesByLocks() && !p.Plan.InsertsValues() && !t.oneSnapshot() {
 		return t.changeByKey(ctx, p)

@@ -61,6 +61,7 @@ func TestUpgrade(t *testing.T) {
 		for _, n := range c.Nodes {
 			checkAllUpgraded(t, n)
 		}
+		checkStoredKeys(t, c.Nodes[0])
 	})
 }
 

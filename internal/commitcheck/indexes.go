@@ -2,8 +2,10 @@ package commitcheck
 
 import (
 	"fmt"
+	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/plan"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
@@ -28,7 +30,7 @@ func (c *indexChecker) check(r *catalog.Relation) error {
 		return nil
 	}
 	if err := c.checkTrees(r); err != nil {
-		return fmt.Errorf("an index differs from table %s: %w", r.Name, err)
+		return err
 	}
 	for _, i := range r.Indexes {
 		if !i.Inverted || i.Physical == "" {
@@ -41,18 +43,19 @@ func (c *indexChecker) check(r *catalog.Relation) error {
 	return nil
 }
 
-// checkTrees has SQLite compute the key of each row for each b-tree of a table, and count the entries.
+// checkTrees compares the b-trees of a table with the keys that Go computes.
 func (c *indexChecker) checkTrees(r *catalog.Relation) error {
-	conn := c.space.Conn
-	if err := conn.Exec("PRAGMA ignore_check_constraints = ON"); err != nil { // Rows may violate a CHECK that is NOT VALID.
+	table, err := plan.Describe(c.catalog, r)
+	if err != nil {
 		return err
 	}
-	defer conn.Exec("PRAGMA ignore_check_constraints = OFF")
-	says, err := conn.QueryText("PRAGMA integrity_check(" + r.Physical + ")")
-	if err == nil && says != "ok" {
-		return fmt.Errorf("SQLite says %q", says)
+	trees, err := c.space.Conn.BeginReading()
+	if err != nil {
+		return err
 	}
-	return err
+	defer trees.End(nil)
+	table.Indexes = slices.DeleteFunc(table.Indexes, func(i *descriptor.Index) bool { return !trees.Has(i.Tree) }) // Others may have dropped one since.
+	return table.Check(trees, c.space.Env)
 }
 
 // checkInverted builds a GIN, GiST or vector index anew, as far as it is filled, and compares the two.

@@ -62,7 +62,7 @@ type Options struct {
 	// Cramped gives statements and transactions so little memory that they take the ways for large data at about ten rows.
 	Cramped bool
 	// Unchecked leaves out the comparison at each COMMIT (package commitcheck), which reads all rows of the written tables.
-	// It is for tests that count or time the work of a node.
+	// It is for tests that count or time the work of a node, or that damage an index.
 	Unchecked bool
 	// Clients is how many clients a node keeps connections to SQLite for. 0 is the default.
 	Clients int

@@ -15,6 +15,9 @@ const crampedDivisor = 8192
 
 // probes returns what the cluster attaches to the transactions in a database.
 func (c *Cluster) probes(database uint32) (p txn.Probes) {
+	p.Overlooked = func(violation error) {
+		c.t.Errorf("the table writer has passed a row that SQLite refuses: %v", violation)
+	}
 	if c.options.Cramped {
 		p.MemoryDivisor = crampedDivisor
 	}

@@ -32,7 +32,7 @@ var order = strings.Fields(`
 	pgsql/extension/ltree pgsql/extension/pgcrypto pgsql/extension/statstatements pgsql/extension/tablefunc pgsql/extension/trigram
 	pgsql/extension/unaccent pgsql/extension/uuidossp pgsql/extension/vector
 	pgsql/extension/moddatetime pgsql/extension/systemrows pgsql/extension/cron pgsql/extension/bundled
-	pgsql/catalog pgsql/exec/expr pgsql/exec/rowstore pgsql/exec
+	pgsql/catalog pgsql/exec/expr pgsql/exec/rowstore pgsql/exec pgsql/descriptor
 
 	logical/changes logical/plugins logical/publisher
 	sqlfsm sqlfsm/databases locks archive/store archive
@@ -43,7 +43,7 @@ var order = strings.Fields(`
 	sqlfsm/replay pgsql/plpgsql archive/restore
 
 	service/sequence service/statistics
-	txn/plans txn/resultset txn/local txn/script txn/rowlocks txn/bulk
+	txn/tablewriter txn/plans txn/resultset txn/local txn/script txn/rowlocks txn/bulk
 	service/advisorylock service/notify service/oid service/xactid
 	service/cumulative service/querystats service/backfill service/sweep service/diskspace
 	txn

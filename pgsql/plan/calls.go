@@ -10,7 +10,6 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
@@ -223,7 +222,7 @@ func (c *caller) function(r *tree.Entry) {
 func (a planner) callsOfChange(st *Statement, c *ddl.Change) {
 	if c.Fill != nil {
 		st.Calls = []Call{{Query: a.callQuery(c.Fill.Query), Columns: len(c.Fill.Query.Targets), Role: c.Role}}
-		st.Fill, st.Locks = &emit.Op{SQL: c.Fill.SQL, Verb: emit.VerbFirst, Counts: c.Counts}, st.Calls[0].Query.Locks
+		st.Fill, st.Locks = &Fill{a.describe(c.Fill.Table, isUniqueKey), c.Counts}, st.Calls[0].Query.Locks
 	}
 	for _, s := range c.Scans {
 		scan := &Statement{Kind: kindOfQuery(s.Effects), Effects: s.Effects, SQL: s.SQL}

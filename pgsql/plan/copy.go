@@ -217,7 +217,9 @@ func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	}
 	a.analyzer.Modifier().CompleteColumns(in)
 	step := tree.Step{Insert: in, Counts: true}
-	if q := step.AsQuery(&a.names.Common); !isBounded(&step, q) || !a.isSimple(st, q) || a.names.Found.Effects.Has(effect.Calls) {
+	q := step.AsQuery(&a.names.Common)
+	st.SelfContained = isBounded(&step, q) && a.isSimple(st, q) && !a.names.Found.Effects.Has(effect.Calls)
+	if !st.SelfContained || a.names.Options.ByExecutor {
 		a.names.Common.Params = len(p.Columns) + len(p.Defaulted)
 		a.modify(st, q).Kind = Copy
 		return

@@ -75,6 +75,7 @@ type RowChange struct {
 	Generated  *Formula
 	Checks     []RowCheck   // WITH CHECK OPTION
 	Conflict   *RowChange   // of the row that is in the way; without an Event for DO NOTHING
+	Arbiters   []uint32     // the indexes of ON CONFLICT in the table
 	Upsert     int          // the part that writes many rows of ON CONFLICT at once, or NoPart
 	Triggers   []RowTrigger // that the event fires, by name
 	Keys       []Reference  // foreign keys, at either end
@@ -140,7 +141,8 @@ type Reference struct {
 	Restricts     bool         // its check cannot be deferred
 	FollowsAction bool         // the check comes after an action: its own, or that of a partitioned table
 	Always        bool         // its check may fail although no key is missing
-	Dangles       *Formula     // has a row where the key is referred to, and is not there
+	// Assertion, of a key that is Asserted, is its query for the log. It has a row where the key is referred to, and is not there.
+	Assertion *Formula
 }
 
 // RuledAction is the statements that rules make of the action of a foreign key.
@@ -266,9 +268,14 @@ func (st *Statement) finishParts() {
 // SamePart tells whether the part of another plan of the statement can take the place of this one.
 func (st *Statement) SamePart(other *Statement) bool {
 	if st.Direct {
-		return other.Direct && st.MeetsRivals == other.MeetsRivals && st.Target == other.Target && st.Effects == other.Effects && slices.Equal(st.asserted, other.asserted) &&
+		return other.Direct && st.MeetsRivals == other.MeetsRivals && st.Target == other.Target && st.Effects == other.Effects && checksAll(st.enforced, other.enforced) &&
 			reflect.DeepEqual(st.target.Columns, other.target.Columns) && reflect.DeepEqual(st.target.Triggers, other.target.Triggers) &&
 			slices.Equal(st.target.HiddenColumns(), other.target.HiddenColumns())
 	}
 	return st.SQL == other.SQL && st.about == other.about && slices.Equal(st.ReadsRelations, other.ReadsRelations) && reflect.DeepEqual(st.Ops, other.Ops)
+}
+
+// checksAll tells whether a plan that checks some constraints does all that one with others would.
+func checksAll(checked, others []uint32) bool {
+	return !slices.ContainsFunc(others, func(oid uint32) bool { return !slices.Contains(checked, oid) })
 }

@@ -26,6 +26,7 @@ type changing struct {
 	upserts  bool                    // it is an INSERT with ON CONFLICT, or the DO UPDATE of one
 	ignores  *tree.Conflict          // DO NOTHING, which is for each partition to plan
 	arbiters []*catalog.Index        // of ON CONFLICT
+	routed   bool                    // it is a descendant of the table of the statement, which sees to the bounds of partitions
 	above    []catalog.ForeignKeyRef // of a partition: those that the statement's table takes care of
 }
 
@@ -76,12 +77,15 @@ func (p rowPlanner) write(stage *Stage, q *tree.Query) {
 // something looks at the whole row, or where a function may change the row before it is written: only a comparison of all values shows that.
 func (c *changing) unread(a *tree.Action, returning []tree.Target) []bool {
 	if !c.Relation.Stored() || c.Members != nil || !c.Relation.Versioned || len(c.Triggers)+len(c.Checks)+len(c.Exclusions) > 0 ||
-		cmp.Or(c.Generated, c.Violated, c.FillHidden) != nil || c.names.Found.Effects.Has(effect.Calls) || c.analyzer.WritesInWith > 0 {
+		cmp.Or(c.Generated, c.FillHidden) != nil || c.names.Found.Effects.Has(effect.Calls) || c.analyzer.WritesInWith > 0 {
 		return nil
 	}
 	unread := make([]bool, len(c.Columns))
 	for i, column := range c.Columns {
 		unread[i] = !a.Gives(column) && column.Physical != c.Relation.RowID
+	}
+	for n := 0; c.Violated != nil && n < len(c.Violated.Params); n++ {
+		unread[c.Violated.Params[n]-c.New(0)] = false
 	}
 	for _, k := range c.Keys {
 		for _, i := range k.Places {
@@ -146,7 +150,7 @@ func (c *RowChange) isPlain() bool {
 		return false
 	}
 	isPart := func(f *Formula) bool { return f != nil && f.Query == nil }
-	return c.Exclusions == nil && !slices.ContainsFunc(c.Triggers, RowTrigger.BeforeEachRow) && !slices.ContainsFunc([]*Formula{c.Generated, c.Violated, c.FillHidden}, isPart)
+	return c.Exclusions == nil && !slices.ContainsFunc(c.Triggers, RowTrigger.BeforeEachRow) && !slices.ContainsFunc([]*Formula{c.Generated, c.Domains, c.Violated, c.FillHidden}, isPart)
 }
 
 // writesUpserts makes the part that both inserts and updates.
@@ -162,12 +166,17 @@ func (c *changing) writesUpserts() {
 
 // compute makes a formula of expressions over the frame.
 func (c *changing) compute(in slots, list ...tree.Expr) *Formula {
+	return c.formula("formula "+strconv.Itoa(len(c.st.Modify.Parts)), selecting(list...), in)
+}
+
+// selecting returns a query without FROM.
+func selecting(list ...tree.Expr) *tree.Query {
 	q := &tree.Query{}
 	q.Level = &tree.Level{Query: q}
 	for _, x := range list {
 		q.Targets = append(q.Targets, tree.Target{X: x})
 	}
-	return c.formula("formula "+strconv.Itoa(len(c.st.Modify.Parts)), q, in)
+	return q
 }
 
 // finish plans what follows from the values that an action gives.
@@ -246,14 +255,7 @@ func (c *changing) writes(gives func(*catalog.Column) bool) {
 	}
 	write := Statement{Kind: Write, Bounded: true, Temporary: rel.IsTemporary(), Effects: effect.Deletes, KeysOff: c.names.Options.Replica}
 	write.Writing, write.ReadsRelations = Writing{Target: rel.OID, target: rel, Direct: true}, []uint32{rel.OID}
-	for _, i := range excluding(rel, c.Event, changes) {
-		write.asserted = append(write.asserted, i.Constraint)
-	}
-	for _, ref := range append(c.referring(rel, c.Event, changes), c.ownKeys(rel, c.Event, changes)...) {
-		if c.asserted(ref) {
-			write.asserted = append(write.asserted, ref.Constraint.OID)
-		}
-	}
+	write.Table = c.describe(rel, func(i *catalog.Index) bool { return isUniqueKey(i) && c.Event != catalog.OnDelete })
 	switch c.Event {
 	case catalog.OnInsert:
 		write.Effects = effect.Inserts
@@ -266,6 +268,23 @@ func (c *changing) writes(gives func(*catalog.Column) bool) {
 	c.computed(changes)
 	c.references(changes)
 	c.exclusions(changes)
+	write.enforced = c.enforced()
+}
+
+// enforced returns the OIDs of the constraints that the change checks, but for its unique keys.
+func (c *RowChange) enforced() (oids []uint32) {
+	for _, test := range c.tests {
+		if test.check != nil {
+			oids = append(oids, test.check.OID)
+		}
+	}
+	for _, k := range c.Keys {
+		oids = append(oids, k.Constraint.OID)
+	}
+	for _, x := range c.Exclusions {
+		oids = append(oids, x.Constraint.OID)
+	}
+	return oids
 }
 
 // overRow assigns expressions of the catalog over the new row to columns.
@@ -365,7 +384,7 @@ func (c *changing) sameKey(k *tree.Conflict) tree.Expr {
 			e.Schema, e.Table, e.Constraint = c.Relation.SchemaName, c.Relation.Name, index.Name
 			c.fail(-1, e)
 		}
-		c.arbiters = append(c.arbiters, index)
+		c.arbiters, c.Arbiters = append(c.arbiters, index), append(c.Arbiters, index.OID)
 		by := ddl.NewExclusion(c.analyzer, c.Relation, index)
 		row := by.RowOf(c.target)
 		some.Args = append(some.Args, by.Conflict(row, row.Given(c.newRow())))

@@ -12,22 +12,25 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// Computed is what a write has to compute for each new row, because SQLite cannot: the constraints and the
-// keys of indexes that call functions (ddl/computed.go).
+// Computed is what a write tests and computes for each new row by itself. The tests come in PostgreSQL's order: Domains, NotNull, Violated.
 type Computed struct {
-	// Violated gives the place in tests of the first one that the new row fails, or NULL.
-	Violated *Formula
-	// Unfit is that for the domains alone, before a trigger sees the row. It is nil where none does.
+	// Domains gives the place in tests of the first test of a domain that the new row fails, or NULL. It is nil where there is none.
+	Domains *Formula
+	// Unfit is the same before a trigger sees the row. It is nil where none does.
 	Unfit *Formula
-	tests []columnTest
-	// OnlyRivals tells that SQLite knows all tests, so that they are only for a row which ON CONFLICT keeps from it.
-	OnlyRivals bool
+	// NotNull has the places of the stored columns that get a value, which must not be NULL.
+	NotNull []int
+	// Violated is like Domains, for all other tests.
+	Violated *Formula
+	tests    []columnTest
 
-	Hidden     []catalog.HiddenColumn // of the table; their slots follow those of the new row
-	FillHidden *Formula               // nil where they keep their values
+	// Hidden are the columns in which indexes that call functions have their keys (ddl/computed.go). Their slots follow those of the new row.
+	Hidden     []catalog.HiddenColumn
+	FillHidden *Formula // nil where they keep their values
 }
 
-// columnTest is NOT NULL of a column, a check of its domain, or a check of the table.
+// columnTest is NOT NULL of a column, a check of its domain, a check of the table, or MATCH FULL of a foreign key. With neither field it is
+// the bounds of a partition.
 type columnTest struct {
 	column *catalog.Column
 	check  *catalog.Constraint
@@ -78,14 +81,10 @@ func (a planner) fillsHidden(rel *catalog.Relation, event catalog.TriggerType, s
 
 // computed plans Computed.
 func (c *changing) computed(changes func(*catalog.Column) bool) {
-	// SQLite tries only the checks of columns that are set, and the row may have broken one that is NOT VALID before.
-	unproven := func(k *catalog.Constraint) bool { return k.Kind == catalog.Check && !k.Validated }
-	if c.testsOnClient(c.Relation, c.Event, changes) || c.Event == catalog.OnUpdate && slices.ContainsFunc(c.Relation.Enforced(), unproven) {
-		c.testAll(changes)
-	} else if c.upserts && c.Event == catalog.OnInsert && c.Relation.Stored() {
-		c.testAll(changes)
-		c.OnlyRivals = true
+	if c.Event == catalog.OnDelete {
+		return
 	}
+	c.testAll(changes)
 	if !c.fillsHidden(c.Relation, c.Event, changes) {
 		return
 	}
@@ -158,26 +157,50 @@ func (c *changing) testGiven(gives func(*catalog.Column) bool) {
 	c.Unfit = t.first()
 }
 
-// testAll plans all tests of a row, also those that SQLite makes, so that the first to fail is the one that
-// PostgreSQL reports: domains, then NOT NULL, then checks by name.
+// testAll plans the tests of a row. An UPDATE is spared the checks that its row has passed before, with the same values.
 func (c *changing) testAll(changes func(*catalog.Column) bool) {
-	t := rowTests{changing: c}
+	rel, all := c.Relation, c.testsOnClient(c.Relation, c.Event, changes)
+	if !all { // The tests do not decide which way the statement takes.
+		defer c.names.Tentatively()()
+	}
+	gets := func(column *catalog.Column) bool { return column == nil || assigned(column, c.Event, changes) }
+	domains, others := rowTests{changing: c}, rowTests{changing: c}
 	for i, column := range c.Columns {
-		if assigned(column, c.Event, changes) {
-			t.domains(i)
+		if !gets(column) {
+			continue
+		}
+		domains.domains(i)
+		if column.NotNull && column.IsVirtual() {
+			others.notNull(i)
+		} else if column.NotNull || column.Physical == rel.RowID {
+			c.NotNull = append(c.NotNull, i)
 		}
 	}
-	for i, column := range c.Columns {
-		if column.NotNull {
-			t.notNull(i)
+	constraints := slices.SortedFunc(slices.Values(rel.Enforced()), func(a, b *catalog.Constraint) int { return cmp.Compare(a.Name, b.Name) })
+	for _, k := range constraints {
+		if k.Kind == catalog.Check && (all || !k.Validated || len(k.Columns) == 0 || setsAny(rel, k.Columns, gets)) {
+			others.require(columnTest{check: k}, c.overNew(k.Expr))
 		}
 	}
-	for _, k := range slices.SortedFunc(slices.Values(c.Relation.Enforced()), func(a, b *catalog.Constraint) int { return cmp.Compare(a.Name, b.Name) }) {
-		if k.Kind == catalog.Check {
-			t.require(columnTest{check: k}, c.overNew(k.Expr))
+	if rel.Bound != nil && !c.routed {
+		if bounds := c.names.Catalog.Edit().PartitionConstraint(rel); bounds != "" {
+			others.require(columnTest{}, c.overNew(bounds))
 		}
 	}
-	c.Violated = t.first()
+	for _, k := range constraints {
+		if k.Kind == catalog.ForeignKey && k.Match == 'f' && len(k.Columns) > 1 && setsAny(rel, k.Columns, gets) {
+			others.matchFull(k)
+		}
+	}
+	c.Domains, c.Violated = domains.first(), others.first()
+}
+
+// matchFull adds the test that either all columns of a foreign key are NULL, or none is.
+func (t *rowTests) matchFull(k *catalog.Constraint) {
+	isNull := func(num int16) tree.Expr { return &tree.NullTest{Base: tree.TypedBool(-1), X: t.newColumn(t.at(num))} }
+	for _, num := range k.Columns[1:] {
+		t.require(columnTest{check: k}, tree.Compare(isNull(k.Columns[0]), "=", isNull(num)))
+	}
 }
 
 // newHidden is the value that the new row has in a hidden column.
@@ -186,23 +209,38 @@ func (c *changing) newHidden(physical string) tree.Expr {
 	return inSlot(c.HiddenSlot(at), &catalog.Column{Type: c.Hidden[at].Type, Typmod: -1})
 }
 
-// Violation is the error for a new row of which Violated or Unfit has given a number.
+// Violation is the error for a new row of which Domains, Unfit or Violated has given a number.
 func (c *RowChange) Violation(cat *catalog.Catalog, number int64, row []types.Value, env *types.Env) error {
-	names := make([]string, len(c.Columns))
-	for i, column := range c.Columns {
-		names[i] = column.Physical
-	}
-	all := strings.Join(names, ",")
-	t := &translation{cat: cat, env: env, rel: c.Relation, values: row, raw: &pgerr.Error{Column: all, Where: all}}
+	t := c.translation(cat, row, env)
 	switch test := c.tests[number]; {
+	case test == columnTest{}:
+		return c.Outside(c.Relation, row, env)
 	case test.check == nil && cat.Domain(test.column.Domain).NotNull():
 		return t.domain(test.column, nil)
 	case test.check == nil:
 		return t.notNull(test.column)
 	case test.column != nil:
 		return t.domain(test.column, test.check)
+	case test.check.Kind == catalog.ForeignKey:
+		t.raw = &pgerr.Error{Constraint: test.check.Physical()}
+		t.values = nil
+		return t.foreignKey().WithDetail(ddl.MixedNulls)
 	default:
 		t.raw.Constraint = test.check.Physical()
 		return t.check()
 	}
+}
+
+// NullViolation is the error for a new row that has NULL at one of the places of NotNull.
+func (c *RowChange) NullViolation(cat *catalog.Catalog, place int, row []types.Value, env *types.Env) error {
+	return c.translation(cat, row, env).notNull(c.Columns[place])
+}
+
+func (c *RowChange) translation(cat *catalog.Catalog, row []types.Value, env *types.Env) *translation {
+	names := make([]string, len(c.Columns))
+	for i, column := range c.Columns {
+		names[i] = column.Physical
+	}
+	all := strings.Join(names, ",")
+	return &translation{cat: cat, env: env, rel: c.Relation, values: row, raw: &pgerr.Error{Column: all, Where: all}}
 }

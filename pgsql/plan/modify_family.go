@@ -255,7 +255,10 @@ func (c *changing) below(table *catalog.Relation, index uint32) uint32 {
 // stored plans what a descendant does with a row.
 func (c *changing) stored(table *catalog.Relation, event catalog.TriggerType, gives func(*catalog.Column) bool) *changing {
 	m := c.begin(table, event)
-	m.upserts = c.upserts
+	m.upserts, m.routed = c.upserts, true
+	for _, index := range c.Arbiters {
+		m.Arbiters = append(m.Arbiters, c.below(table, index))
+	}
 	m.triggers(gives)
 	m.Triggers = slices.DeleteFunc(m.Triggers, func(t RowTrigger) bool { return !t.Type.Has(catalog.ForEachRow) })
 	if event != catalog.OnDelete {
@@ -267,7 +270,8 @@ func (c *changing) stored(table *catalog.Relation, event catalog.TriggerType, gi
 	}
 	m.writes(gives)
 	// Other partitions may come and go, but not where a foreign key goes over all.
-	if part := c.st.Modify.Parts[m.Write]; part.asserted == nil {
+	if m.Exclusions == nil && !slices.ContainsFunc(m.Keys, func(k Reference) bool { return k.Asserted }) {
+		part := c.st.Modify.Parts[m.Write]
 		part.relyOn(table)
 		for _, parent := range part.Parents {
 			part.relyOn(c.names.Catalog.RelationByOID(parent))

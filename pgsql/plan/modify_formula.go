@@ -69,6 +69,7 @@ func (p rowPlanner) planByKeys(about string, q *tree.Query, b tree.Binding) *Sta
 	p.notePrunings(q)
 	config := p.plannerConfig(facts)
 	part.about, part.Executable, part.Locks, config.Binding = about, true, p.markLocks(q), b
+	config.WithFunction = len(q.Targets) == 1 && len(q.From) == 0 && q.Where == nil
 	part.Planned = queryplanner.Plan(q, config)
 	return part
 }

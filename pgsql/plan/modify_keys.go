@@ -15,8 +15,7 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// For the rows that the executor writes SQLite only counts what foreign keys miss. Their actions and
-// checks are parts, as they are queries in PostgreSQL (ri_triggers.c): actions fire triggers.
+// The actions of foreign keys are parts, as they are queries in PostgreSQL (ri_triggers.c): they fire triggers. The table writer does the checks.
 
 // action is what a foreign key does at an event of the table that it refers to.
 type action struct {
@@ -137,28 +136,38 @@ func (c *changing) referredTo(refs []catalog.ForeignKeyRef) {
 // reference plans the check of a key that some columns of the old or the new row have. With always it fails also
 // where another row has got that key, as RESTRICT does. Such a check is never asserted, since later statements may bring the key back.
 func (c *changing) reference(ref catalog.ForeignKeyRef, columns []int16, row func(int) int, always bool) Reference {
-	r := Reference{ForeignKeyRef: ref, Asserted: c.asserted(ref) && !always, Always: always, Dangles: &Formula{}}
+	r := Reference{ForeignKeyRef: ref, Asserted: c.asserted(ref) && !always, Always: always}
+	for _, num := range columns {
+		r.Places = append(r.Places, c.at(num))
+	}
+	if r.Asserted {
+		r.Assertion = c.assertion(&r, row)
+	}
+	return r
+}
+
+// assertion plans Reference.Assertion.
+func (c *changing) assertion(r *Reference, row func(int) int) *Formula {
+	f, ref := &Formula{}, r.ForeignKeyRef
 	var values []string
-	for i, num := range columns {
-		values = append(values, "?"+strconv.Itoa(i+1)+c.keyCollation(ref, i))
-		r.Places, r.Dangles.Params = append(r.Places, c.at(num)), append(r.Dangles.Params, row(c.at(num)))
+	for i, place := range r.Places {
+		values, f.Params = append(values, "?"+strconv.Itoa(i+1)+c.keyCollation(ref, i)), append(f.Params, row(place))
 	}
 	k, own := ref.Constraint, []*catalog.Relation{ref.Relation}
 	parents := catalog.FamilyBy(c.names.Catalog.RelationByOID(k.RefRelation), c.names.Children)
-	referred := emit.HasKey(own, k.Columns, values, c.keyMatch(ref))
-	part := &Statement{Kind: Read, SQL: "SELECT 1 WHERE " + referred}
+	part := &Statement{Kind: Read}
 	if k.Period {
 		part.SQL = "SELECT 1 FROM " + ref.Relation.Physical + " AS t WHERE " + emit.RefersInTime(ref, values, row(0) != c.New(0)) + " AND NOT " + emit.Covered(ref, parents)
-	} else if !always {
-		part.SQL = "SELECT 1 WHERE CASE WHEN NOT " + emit.HasKey(parents, k.RefColumns, values, c.keyMatch(ref)) + " THEN " + referred + " END"
+	} else {
+		match := c.keyMatch(ref)
+		part.SQL = "SELECT 1 WHERE CASE WHEN NOT " + emit.HasKey(parents, k.RefColumns, values, match) + " THEN " + emit.HasKey(own, k.Columns, values, match) + " END"
 	}
 	for _, table := range append(own, parents...) {
-		if part.ReadsRelations = append(part.ReadsRelations, table.OID); r.Asserted {
-			c.names.Use(table)
-		}
+		part.ReadsRelations = append(part.ReadsRelations, table.OID)
+		c.names.Use(table)
 	}
-	r.Dangles.Part = c.add(part)
-	return r
+	f.Part = c.add(part)
+	return f
 }
 
 // action plans the change of the rows that refer to some keys, which are at some places of the old rows.
@@ -237,11 +246,11 @@ func (r *Reference) MayLeaveRows() bool {
 }
 
 // Violation is the error for the key of a row that dangles, and is or was one of a table.
-func (r *Reference) Violation(cat *catalog.Catalog, table uint32, row []types.Value, env *types.Env) error {
-	t := &translation{cat: cat, env: env, raw: &pgerr.Error{Constraint: r.Constraint.Physical()}}
+func (r *Reference) Violation(cat *catalog.Catalog, table uint32, key []types.Value, env *types.Env) *pgerr.Error {
+	t := &translation{cat: cat, values: key, env: env, raw: &pgerr.Error{Constraint: r.Constraint.Physical()}}
 	var columns []string
-	for i, num := range r.Constraint.Columns {
-		columns, t.values = append(columns, catalog.ColumnPhysical(num)), append(t.values, row[r.Places[i]])
+	for _, num := range r.Constraint.Columns {
+		columns = append(columns, catalog.ColumnPhysical(num))
 	}
 	if t.raw.Column = strings.Join(columns, ","); r.Referenced {
 		t.rel = r.Relation

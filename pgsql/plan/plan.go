@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
@@ -152,14 +153,15 @@ type Writing struct {
 	// SelfContained tells that the write is simple: SQLite can do all that follows from it. Such a write has two plans. That with Ops
 	// is for the log, and that with Modify (Options.ByExecutor) is for a workspace.
 	SelfContained bool
-	ByRowID       bool    // such a write names its one row by a key that is the SQLite rowid
-	Conditional   bool    // its WHERE asks for more than the key
-	Modify        *Modify // in the place of Ops, where the executor runs it
-	Direct        bool    // it is the part of such a write that is given rows to change
-	MeetsRivals   bool    // Direct: these are rows of ON CONFLICT
-	LocksRivals   bool    // MeetsRivals: it locks the rows in its way, as DO UPDATE does
+	ByRowID       bool              // such a write names its one row by a key that is the SQLite rowid
+	Conditional   bool              // its WHERE asks for more than the key
+	Modify        *Modify           // in the place of Ops, where the executor runs it
+	Direct        bool              // it is the part of such a write that is given rows to change
+	Table         *descriptor.Table // Direct: the target, with the unique indexes that it may give keys
+	MeetsRivals   bool              // Direct: these are rows of ON CONFLICT
+	LocksRivals   bool              // MeetsRivals: it locks the rows in its way, as DO UPDATE does
 	target        *catalog.Relation
-	asserted      []uint32     // Direct: the constraints whose queries have to follow it
+	enforced      []uint32     // Direct: the constraints that the rest of its plan checks
 	insertion     []keyValue   // what an INSERT of one row gives each column
 	conversions   []conversion // of such an INSERT, if it draws from sequences
 }
@@ -187,7 +189,7 @@ type SchemaChange struct {
 	Changes    []uint32          // relations and schemas that a change of the schema changes
 	Rewrites   []catalog.Rewrite // the rows of the system catalogs that it changes or deletes
 	Refiled    []uint32          // tables that PostgreSQL would rewrite
-	Fill       *emit.Op          // stores the rows of the first of Calls after Ops, or nil
+	Fill       *Fill             // or nil
 	Scans      []uint32          // tables for whose rows Calls compute values, or test constraints
 	Clears     bool              // it is a Write that empties tables as a whole, whatever rows a snapshot shows
 	Restarts   []uint32          // sequences that it gives a position
@@ -202,6 +204,12 @@ type SchemaChange struct {
 	Placement     catalog.Placement
 	LocalRestarts []catalog.SequenceRestart // the states that it gives local sequences
 	Restriction   ddl.Restriction
+}
+
+// Fill says that a table gets the rows of the first of Statement.Calls, after Statement.Ops.
+type Fill struct {
+	Table  *descriptor.Table
+	Counts bool // The rows are those of the command tag.
 }
 
 // Command is the statement's name in messages: its tag without the oid that INSERT once

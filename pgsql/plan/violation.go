@@ -85,6 +85,13 @@ func TranslateError(cat *catalog.Catalog, st *Statement, err *pgerr.Error, value
 	return st.Discreet(t.cat, out)
 }
 
+// Duplicate is the error for a new row of the statement whose key in a unique index is taken.
+func (st *Statement) Duplicate(cat *catalog.Catalog, index *catalog.Index, key []types.Value, env *types.Env) error {
+	t := &translation{cat: cat, env: env, path: st.path, rel: cat.RelationByOID(index.Table), values: key, building: st.Kind == Schema}
+	t.raw = &pgerr.Error{Constraint: catalog.IndexPhysical(index.OID)}
+	return st.Discreet(cat, t.unique())
+}
+
 // Discreet takes the values out of the error of a constraint, unless the role may read all of their table.
 func (st *Statement) Discreet(cat *catalog.Catalog, e *pgerr.Error) *pgerr.Error {
 	if st == nil || st.role == 0 || !strings.HasPrefix(e.Code, "23") && e.Code != pgerr.WithCheckOptionViolation {

@@ -237,7 +237,11 @@ func (r *run) assertSome(ctx context.Context, a *assertion, events []event) erro
 // tells whether the query is to run again.
 func (r *run) awaitObstacles(ctx context.Context, a *assertion, e event, found []types.Value) (again bool, err error) {
 	if a.exclusion == nil {
-		return r.awaitChildren(ctx, a.key, e, r.tx.Changes())
+		if !a.key.Referenced || !a.constraint.Period { // The table writer has waited already.
+			return false, nil
+		}
+		sound, err := r.tx.CheckKeys(ctx, a.key, [][]types.Value{e.key(a.key)}, &r.tally)
+		return sound > 0, err
 	}
 	waits := slices.DeleteFunc(r.tx.Claimant(r.plan).Obstacles(a.exclusion, found), func(it locks.Item) bool { return slices.Contains(a.waits, it) })
 	a.waits = append(slices.Clip(a.waits), waits...) // once for each row

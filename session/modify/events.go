@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
+	"polyreme/txn/tablewriter"
 )
 
 // What follows from the rows that have changed
@@ -25,17 +26,17 @@ func isAfterRow(t plan.RowTrigger) bool {
 	return t.Type.Has(catalog.ForEachRow) && !t.Type.Has(catalog.Before|catalog.InsteadOf)
 }
 
-// isFollowed tells whether something follows from each row of a change, even if no foreign key misses a row afterwards. The rows of a
+// isFollowed tells whether something follows from each row of a change, even if the table writer has found all its parents. The rows of a
 // MERGE count as such, so that those of its clauses keep their order.
 func isFollowed(c *plan.RowChange) bool {
 	return len(c.Exclusions) > 0 || (c.Members != nil || c.Merges) && len(c.Keys) > 0 || slices.ContainsFunc(c.Triggers, isAfterRow) ||
-		slices.ContainsFunc(c.Keys, func(k plan.Reference) bool { return k.Asserted || k.Always || k.Action != nil || k.Ruled != nil })
+		slices.ContainsFunc(c.Keys, func(k plan.Reference) bool { return k.Asserted || k.Referenced })
 }
 
 // note keeps what will be needed of a changed row.
 func (r *run) note(e event) error {
 	for i := range e.Keys {
-		r.defers = r.defers || !r.checksNow(&e.Keys[i])
+		r.doubts = r.doubts || e.Keys[i].Referenced && e.concerns(&e.Keys[i])
 	}
 	r.excludes = r.excludes || len(e.Exclusions) > 0
 	if len(e.Triggers) > 0 {
@@ -73,17 +74,18 @@ func (r *run) noteAtBothLevels(e event) error {
 	return r.add(r.events, e)
 }
 
-// noteDangling keeps the events of rows that have just been written, if only the checks of their foreign keys may need them.
-func (r *run) noteDangling(events ...event) (err error) {
-	if !r.tx.Dangles() {
-		return nil
-	}
-	for i := 0; err == nil && i < len(events); i++ {
-		if e := events[i]; !isFollowed(e.RowChange) && len(e.Keys) > 0 {
-			err = r.add(r.events, e)
+// noteWritten follows the write of some rows. Of those that note has passed over, it keeps the events whose foreign keys are yet to be checked.
+func (r *run) noteWritten(events []event, changes []tablewriter.Change) error {
+	for i, e := range events {
+		r.doubts = r.doubts || changes[i].Unchecked
+		waits := func(k plan.Reference) bool { return !r.checksNow(&k) && e.concerns(&k) }
+		if !isFollowed(e.RowChange) && (changes[i].Unchecked || slices.ContainsFunc(e.Keys, waits)) {
+			if err := r.add(r.events, e); err != nil {
+				return err
+			}
 		}
 	}
-	return err
+	return nil
 }
 
 // follow goes through the events, in rounds: those of the statement, those that these have caused, and so on.

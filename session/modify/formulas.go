@@ -64,6 +64,22 @@ func (r *run) evaluate(f *plan.Formula, in frame) ([]types.Value, error) {
 	return row, nil
 }
 
+// value returns what a formula with one row and one column gives on a frame.
+func (r *run) value(f *plan.Formula, in frame) (types.Value, error) {
+	if f.Query == nil {
+		row, err := r.first(f, in)
+		if err != nil {
+			return types.Value{}, err
+		}
+		return row[0], nil
+	}
+	r.args = r.args[:0]
+	for _, slot := range f.Params {
+		r.args = append(r.args, in[slot])
+	}
+	return f.Query.Function(r.tx.FormulaEnv(r.ctx, r.plan.Catalog), r.args)
+}
+
 // compute puts what a formula gives into its frame. There may be none.
 func (r *run) compute(f *plan.Formula, in frame) error {
 	if f == nil {
@@ -81,8 +97,8 @@ func (r *run) holds(f *plan.Formula, in frame) (bool, error) {
 	if f == nil {
 		return true, nil
 	}
-	row, err := r.first(f, in)
-	return err == nil && !row[0].IsNull() && row[0].Bool(), err
+	v, err := r.value(f, in)
+	return err == nil && !v.IsNull() && v.Bool(), err
 }
 
 // listShare is the part of polyreme.workspace_mem from which on the rows of a transition table go to a file.

@@ -1,29 +1,50 @@
 package modify
 
 import (
-	"cmp"
-	"context"
 	"slices"
 
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
-	"polyreme/txn"
 )
 
-// key returns the row whose key a foreign key has to follow or to check, nil where the event
-// leaves it nothing to do.
-func (e event) key(k *plan.Reference) []types.Value {
+// keyRows returns the row whose key a foreign key has to follow or to check, and the other version of that row. Either may be nil.
+func (e event) keyRows(k *plan.Reference) (row, other []types.Value) {
 	both := e.row()
-	row, other := both.New, both.Old
 	if k.Referenced {
-		row, other = other, row
+		return both.Old, both.New
 	}
-	if row == nil || slices.ContainsFunc(k.Places, func(i int) bool { return row[i].IsNull() }) ||
-		other != nil && !slices.ContainsFunc(k.Places, func(i int) bool { return !row[i].Identical(other[i]) }) {
-		return nil
+	return both.New, both.Old
+}
+
+// concerns tells whether the event leaves a foreign key anything to do.
+func (e event) concerns(k *plan.Reference) bool {
+	row, other := e.keyRows(k)
+	if row == nil || slices.ContainsFunc(k.Places, func(i int) bool { return row[i].IsNull() }) {
+		return false
 	}
-	return row
+	return other == nil || slices.ContainsFunc(k.Places, func(i int) bool { return !row[i].Identical(other[i]) })
+}
+
+// key returns the values of a foreign key that the event concerns.
+func (e event) key(k *plan.Reference) []types.Value {
+	row, _ := e.keyRows(k)
+	key := make([]types.Value, len(k.Places))
+	for n, i := range k.Places {
+		key[n] = row[i]
+	}
+	return key
+}
+
+// keysOf returns the values that a foreign key has in those of some events which concern it, and the numbers of these events.
+func keysOf(k *plan.Reference, events []event) (keys [][]types.Value, numbers []int) {
+	for i, e := range events {
+		if e.concerns(k) {
+			keys, numbers = append(keys, e.key(k)), append(numbers, i)
+		}
+	}
+	return keys, numbers
 }
 
 // followKeys acts and checks for the foreign keys of some events of one change. PostgreSQL goes through all keys for one row, and then
@@ -43,29 +64,22 @@ func (r *run) followKeys(events []event) error {
 			return err
 		}
 	}
-	var asserted assertions
-	if len(events) > 1 && !slices.ContainsFunc(keys, acts) {
-		for _, e := range events {
-			for n := range keys {
-				if err := r.check(&keys[n], e, &asserted); err != nil {
-					return err
-				}
-			}
-		}
-		return r.assert(asserted)
-	}
+	unchecked := 0
 	for n := range keys {
-		if acts(keys[n]) { // the checks of the older keys come first
-			if err := r.assert(asserted); err != nil {
-				return err
-			}
-			asserted = nil
+		if !acts(keys[n]) {
+			continue
 		}
-		if err := r.followKey(&keys[n], events, &asserted); err != nil {
+		if err := r.check(keys[unchecked:n], events); err != nil { // The checks of the older keys come first.
 			return err
 		}
+		unchecked = n
+		if some := slices.DeleteFunc(slices.Clone(events), func(e event) bool { return !e.concerns(&keys[n]) }); len(some) > 0 {
+			if err := r.act(&keys[n], some); err != nil {
+				return err
+			}
+		}
 	}
-	return r.assert(asserted)
+	return r.check(keys[unchecked:], events)
 }
 
 func acts(k plan.Reference) bool { return k.Action != nil || k.Ruled != nil }
@@ -78,12 +92,12 @@ func (r *run) mayActTogether(events []event) (bool, error) {
 	}
 	for n := range keys {
 		k := &keys[n]
-		for i := 0; !acts(*k) && !k.Asserted && r.mayFail(k) && i < len(events); i++ {
-			if events[i].key(k) == nil {
-				continue
-			} else if missed, err := r.first(k.Dangles, events[i].frame); err != nil || missed != nil {
-				return false, err
-			}
+		if acts(*k) || !r.checksNow(k) || !r.needsCheck(k) {
+			continue
+		}
+		values, _ := keysOf(k, events)
+		if violates, err := r.tx.ViolatesKeys(r.ctx, k, values); violates || err != nil {
+			return false, err
 		}
 	}
 	return true, nil
@@ -99,18 +113,6 @@ func firesTriggers(keys []plan.Reference, seen map[*plan.Stage]bool) bool {
 		c := k.Action.Changes[0]
 		return len(c.Triggers) > 0 || c.Members != nil || firesTriggers(c.Keys, seen)
 	})
-}
-
-// followKey is followKeys for one key.
-func (r *run) followKey(k *plan.Reference, events []event, asserted *assertions) (err error) {
-	events = slices.DeleteFunc(slices.Clone(events), func(e event) bool { return e.key(k) == nil })
-	if len(events) > 0 && acts(*k) {
-		err = r.act(k, events)
-	}
-	for i := 0; err == nil && i < len(events) && (k.Asserted || k.Action == nil || k.MayLeaveRows()); i++ {
-		err = r.check(k, events[i], asserted)
-	}
-	return err
 }
 
 // act runs the action of a foreign key for some events. It is a statement of its own, whose events follow those that there are.
@@ -151,71 +153,62 @@ func (r *run) actByRules(a *plan.RuledAction, cause frame) (err error) {
 // checksNow tells whether a foreign key is checked at the end of the statement.
 func (r *run) checksNow(k *plan.Reference) bool { return k.Restricts || !r.tx.Deferred(k.Constraint) }
 
-// mayFail tells whether the check of a foreign key that SQLite knows has to look at the rows. SQLite counts the keys that are missing.
-func (r *run) mayFail(k *plan.Reference) bool { return k.Always || r.tx.Dangles() && r.checksNow(k) }
-
-// check fails if the key of an event misses a row. Where SQLite does not know the foreign key, it leaves that to an assertion.
-func (r *run) check(k *plan.Reference, e event, asserted *assertions) error {
+// needsCheck tells whether the table writer has to check a foreign key for the events of the statement.
+func (r *run) needsCheck(k *plan.Reference) bool {
 	switch {
-	case e.key(k) == nil:
-	case k.Asserted:
-		violation := func(e event, _ []types.Value) error { return r.dangling(k, e) }
-		return r.cover(asserted, assertion{constraint: k.Constraint, query: k.Dangles, mayWait: !k.Restricts, key: k, violation: violation}, e)
-	case r.mayFail(k):
-		if err := r.checkKey(k, e); err != nil {
-			return cmp.Or(r.assert(*asserted), err) // the checks that have gathered come before this one
-		}
-	case r.tx.Dangles():
-		return r.checkLater(k, e)
+	case !k.Referenced:
+		return r.doubts || k.Constraint.Deferrable // Such a key may have been deferred when its row was written.
+	case k.Constraint.Period: // Only its assertion can tell whether other parents cover a child.
+		return false
 	}
-	return nil
+	return k.Action == nil || k.MayLeaveRows() || r.tx.Isolation >= ast.RepeatableRead // An action misses the children that its snapshot lacks.
 }
 
-// checkLater has a deferred foreign key checked for an event, in its turn among the deferred triggers. Where the transaction has
-// altered the tables by then, the check of all keys at COMMIT is left.
-func (r *run) checkLater(k *plan.Reference, e event) error {
-	return r.leave(txn.Duty{Constraint: k.Constraint, Query: k.Dangles}, e, func(ctx context.Context, events []event) error {
-		cat, err := r.tx.Catalog(ctx)
-		if err != nil || !r.tx.Dangles() || r.plan.Keep(cat) == nil {
+// check checks some foreign keys for some events, or leaves that for later. Of several violations it reports that of the first event.
+func (r *run) check(keys []plan.Reference, events []event) error {
+	var violation error
+	for n := range keys {
+		k := &keys[n]
+		if !r.checksNow(k) || !r.needsCheck(k) {
+			continue
+		}
+		values, numbers := keysOf(k, events)
+		sound, err := r.tx.CheckKeys(r.ctx, k, values, &r.tally)
+		if err != nil {
+			return err
+		} else if sound < len(values) {
+			violation, events = r.dangling(k, events[numbers[sound]]), events[:numbers[sound]]
+		}
+	}
+	if violation != nil {
+		return violation
+	}
+	var asserted assertions
+	for _, e := range events {
+		for n := range keys {
+			if err := r.checkLater(&keys[n], e, &asserted); err != nil {
+				return err
+			}
+		}
+	}
+	return r.assert(asserted)
+}
+
+// checkLater gives an event to the transaction if its foreign key is deferred, and to an assertion if apply does not know that key.
+func (r *run) checkLater(k *plan.Reference, e event, asserted *assertions) error {
+	if !e.concerns(k) {
+		return nil
+	}
+	if !r.checksNow(k) && r.needsCheck(k) {
+		if err := r.tx.DeferKey(r.plan, k, e.place().relation, e.key(k)); err != nil {
 			return err
 		}
-		later := &run{Modify: r.Modify, ctx: ctx, tx: r.tx, plan: r.plan}
-		defer later.close()
-		for i := 0; err == nil && i < len(events); i++ {
-			err = later.checkKey(k, events[i])
-		}
-		return err
-	})
-}
-
-// checkKey fails if the key of an event is referred to, and is not there.
-func (r *run) checkKey(k *plan.Reference, e event) error {
-	for {
-		since := r.tx.Changes()
-		if missed, err := r.first(k.Dangles, e.frame); err != nil || missed == nil {
-			return err
-		}
-		if again, err := r.awaitChildren(r.ctx, k, e, since); err != nil || !again {
-			return cmp.Or(err, r.dangling(k, e))
-		}
 	}
-}
-
-// awaitChildren waits for those who are changing rows that refer to the key which an event takes away. It tells
-// whether these may be gone. since is as for txn.Transaction.AwaitRows.
-func (r *run) awaitChildren(ctx context.Context, k *plan.Reference, e event, since int) (again bool, err error) {
-	if !k.Referenced {
-		return false, nil
+	if !k.Asserted {
+		return nil
 	}
-	var key []types.Value
-	for _, i := range k.Places {
-		key = append(key, e.key(k)[i])
-	}
-	waits, err := r.tx.Claimant(r.plan).Children(k.ForeignKeyRef, key)
-	if err != nil {
-		return false, err
-	}
-	return r.tx.AwaitRows(ctx, r.plan, waits, since)
+	violation := func(e event, _ []types.Value) error { return r.dangling(k, e) }
+	return r.cover(asserted, assertion{constraint: k.Constraint, query: k.Assertion, mayWait: !k.Restricts, key: k, violation: violation}, e)
 }
 
 func (r *run) dangling(k *plan.Reference, e event) error {

@@ -52,12 +52,13 @@ type run struct {
 
 	env      *builtin.Env                // of the formulas that read no table, once one is needed
 	formulas map[*plan.Formula]*exec.Run // their runs
+	args     []types.Value               // memory for the arguments of a formula
 	files    []interface{ Close() }
 
 	queue
 	changed  places // no row changes twice
 	writes   int    // txn.Transaction.Writes when it began
-	defers   bool   // it has written rows with a foreign key that is deferred
+	doubts   bool   // a new row may lack its parent: the table writer has not found one, or the statement takes keys away
 	excludes bool   // it has written rows with an EXCLUDE constraint or a deferrable key
 	acting   bool   // the stage is the action of a foreign key
 
@@ -87,7 +88,6 @@ func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, host Host) (al
 
 func (r *run) runStatement(s *plan.Stage) (err error) {
 	defer r.close()
-	dangled := r.tx.Dangles()
 	defer r.tx.HoldBack(&r.unwritten)()
 	if r.unwritten.Write = r.flush; r.Truncate != nil {
 		err = r.truncate(s.Changes)
@@ -97,13 +97,7 @@ func (r *run) runStatement(s *plan.Stage) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := r.follow(); err != nil {
-		return err
-	}
-	if !dangled && !r.defers && r.tx.Writes() == r.writes {
-		r.tx.Forgive()
-	}
-	return nil
+	return r.follow()
 }
 
 func (r *run) close() {

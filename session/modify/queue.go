@@ -2,15 +2,16 @@ package modify
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/sqlfsm"
 	"polyreme/txn"
-	"polyreme/txn/plans"
+	"polyreme/txn/script"
+	"polyreme/txn/tablewriter"
 )
 
 // queue has the rows that wait to be written together, which takes one request for their locks. They wait until they are many, their
@@ -19,8 +20,8 @@ type queue struct {
 	unwritten  txn.Unwritten
 	waiting    []event
 	bytes      int64
-	continues  bool  // they are written because they are many
-	written    int   // how many rows have left it
+	continues  bool // they are written because they are many
+	tally      tablewriter.Tally
 	failure    error // of a write; the statement fails by it, whatever a function has made of it
 	failedLine int   // of COPY: the number of that row, or -1 if it is not known
 }
@@ -46,7 +47,7 @@ func (r *run) hold(e event) error {
 	}
 	e.order = len(r.waiting)
 	r.waiting, r.bytes = append(r.waiting, e), r.bytes+types.Footprint(e.frame)
-	if r.bytes > r.togetherBytes() || e.Upsert != plan.NoPart && len(r.waiting) >= upsertsMax {
+	if r.bytes > r.togetherBytes() || len(r.waiting) == tablewriter.RowsMax || e.Upsert != plan.NoPart && len(r.waiting) >= upsertsMax {
 		r.continues = true
 		defer func() { r.continues = false }()
 		return r.flush()
@@ -82,40 +83,50 @@ func (r *run) writeAll(events []event) error {
 	if events[0].Upsert != plan.NoPart {
 		return r.upsertAll(events)
 	}
-	rows := make([]plans.Row, len(events))
-	for i := range events {
-		rows[i] = events[i].row()
-	}
-	if err := r.write(events[0].RowChange, rows); err != nil {
+	changes, err := r.write(events)
+	if err != nil {
 		if row := pgerr.From(err).Row; row > 0 {
 			r.failedLine = events[row-1].line
-		} else if r.failedLine = -1; len(rows) == 1 {
+		} else if r.failedLine = -1; len(events) == 1 {
 			r.failedLine = events[0].line
 		}
 		return err
 	}
-	return r.noteDangling(events...)
+	return r.noteWritten(events, changes)
 }
 
-// writing returns the portal of a part that is about to write so many rows.
-func (r *run) writing(part, rows int) *txn.Portal {
-	p := &txn.Portal{Plan: r.plan.OfPart(part), Earlier: r.written}
-	r.written += rows
-	return p
-}
-
-// write gives the transaction some rows of a change.
-func (r *run) write(of *plan.RowChange, rows []plans.Row) error {
-	p := r.writing(of.Write, len(rows))
-	p.Continues = r.continues && len(rows) >= manyRows
-	err := r.tx.Change(r.ctx, p, of, rows)
-	if sqlfsm.RowDiffers(err) && r.tx.Writes() != r.writes {
-		verb := strings.ToLower(of.Event.Operation()) + "d"
-		if of.Merges {
-			verb = "updated or deleted"
-		}
-		return pgerr.New(pgerr.TriggeredDataChangeViolation, "tuple to be %s was already modified by an operation triggered by the current command", verb).
-			WithHint("Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to other rows.")
+// change has the table writer store a batch of rows, by a part of the plan.
+func (r *run) change(of *plan.RowChange, part int, continues bool, fill func(*tablewriter.Batch) error) ([]tablewriter.Change, error) {
+	changes, err := r.tx.Change(r.ctx, txn.Rowset{Portal: &txn.Portal{Plan: r.plan.OfPart(part)}, Change: of, Tally: &r.tally, Continues: continues}, fill)
+	if !errors.Is(err, tablewriter.ErrModified) {
+		return changes, err
+	} else if r.tx.Writes() == r.writes {
+		return nil, script.Conflict(nil)
 	}
-	return err
+	verb := strings.ToLower(of.Event.Operation()) + "d"
+	if of.Merges {
+		verb = "updated or deleted"
+	}
+	return nil, pgerr.New(pgerr.TriggeredDataChangeViolation, "tuple to be %s was already modified by an operation triggered by the current command", verb).
+		WithHint("Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to other rows.")
+}
+
+// write stores some rows of one change. An error that one of them has caused has the number of that row (pgerr.Error.Row).
+func (r *run) write(events []event) ([]tablewriter.Change, error) {
+	of, failed := events[0].RowChange, 0
+	changes, err := r.change(of, of.Write, r.continues && len(events) >= manyRows, func(b *tablewriter.Batch) error {
+		failed = 0
+		b.Grow(len(events))
+		for i := range events {
+			if err := b.Add(events[i].row()); err != nil {
+				failed = i + 1
+				return err
+			}
+		}
+		return nil
+	})
+	if failed > 0 {
+		return nil, pgerr.AtRow(err, failed)
+	}
+	return changes, err
 }

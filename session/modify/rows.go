@@ -9,7 +9,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/txn/plans"
+	"polyreme/txn/tablewriter"
 )
 
 // frame has the values that belong to one row, in the slots of its plan.RowChange.
@@ -66,7 +66,7 @@ const (
 )
 
 // row returns the old and the new row, as far as the event has them.
-func (e event) row() (row plans.Row) {
+func (e event) row() (row tablewriter.Row) {
 	if e.frame == nil {
 		return row
 	}
@@ -227,12 +227,19 @@ func (r *run) generate(e event) error {
 	return r.checkRow(e.up(), plan.WhenComputed)
 }
 
-// verify tests the constraints that SQLite does not know, and computes the keys that it cannot.
+// verify tests the constraints that need no other row, and computes the hidden columns.
 func (r *run) verify(e event) error {
-	if !e.OnlyRivals {
-		if err := r.test(e, e.Violated); err != nil {
-			return err
+	if err := r.test(e, e.Domains); err != nil {
+		return err
+	}
+	for _, i := range e.NotNull {
+		if e.frame[e.New(i)].IsNull() {
+			row, err := r.wholeRow(e)
+			return cmp.Or(err, e.NullViolation(r.plan.Catalog, i, row, r.tx.ValueEnv(r.plan.Catalog)))
 		}
+	}
+	if err := r.test(e, e.Violated); err != nil {
+		return err
 	}
 	return r.compute(e.FillHidden, e.frame)
 }
@@ -269,14 +276,15 @@ func (r *run) writeNow(e event) error {
 	if err := r.flush(); err != nil {
 		return err
 	}
-	if err := r.write(e.RowChange, []plans.Row{e.row()}); err != nil {
+	changes, err := r.write([]event{e})
+	if err != nil {
 		return err
 	}
 	if e.Event == catalog.OnInsert {
-		e.frame[plan.SlotPlace] = types.IntValue(r.tx.LastInserted(e.Relation.OID))
+		e.frame[plan.SlotPlace] = types.IntValue(changes[0].Place)
 		e.up().frame[plan.SlotPlace] = e.frame[plan.SlotPlace]
 	}
-	return r.noteDangling(e)
+	return r.noteWritten([]event{e}, changes)
 }
 
 // done notes that a row has changed, and gives it to RETURNING.
@@ -303,16 +311,32 @@ func (r *run) done(e event) error {
 	return nil
 }
 
-// test refuses a row that violates a constraint which SQLite does not know.
+// test refuses a row for which a formula of plan.Computed gives a number. There may be no formula.
 func (r *run) test(e event, violated *plan.Formula) error {
 	if violated == nil {
 		return nil
 	}
-	row, err := r.first(violated, e.frame)
-	if err != nil || row[0].IsNull() {
+	number, err := r.value(violated, e.frame)
+	if err != nil || number.IsNull() {
 		return err
 	}
-	return e.Violation(r.plan.Catalog, row[0].Int64(), e.row().New, r.tx.ValueEnv(r.plan.Catalog))
+	row, err := r.wholeRow(e)
+	return cmp.Or(err, e.Violation(r.plan.Catalog, number.Int64(), row, r.tx.ValueEnv(r.plan.Catalog)))
+}
+
+// wholeRow returns the new row for an error, with the columns that the statement has not read.
+func (r *run) wholeRow(e event) ([]types.Value, error) {
+	row := e.row()
+	if e.Unread == nil {
+		return row.New, nil
+	}
+	stored, err := r.tx.StoredRow(r.ctx, r.Parts[e.Write].Table, row.Place)
+	for i := range stored {
+		if e.Unread[i] {
+			row.New[i] = stored[i]
+		}
+	}
+	return row.New, err
 }
 
 // checkRow refuses a row that a view or a policy does not allow.

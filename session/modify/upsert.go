@@ -5,24 +5,23 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/txn"
+	"polyreme/txn/tablewriter"
 )
 
 // ON CONFLICT
 //
-// Where a trigger or a function may act in a row's turn, the row that is in the way is locked first (upsert). Otherwise many rows are
-// tried in the workspace and locked afterwards, and they are tried again if others have changed one meanwhile (upsertAll).
+// Where a trigger or a function may act in a row's turn, the row that is in the way is locked first (upsert). Otherwise the table writer
+// finds the rivals of many rows, and locks them together. If others have changed one meanwhile, these rows are computed again (upsertAll).
 
 func errUpsertedTwice() error {
 	return errTwice("ON CONFLICT DO UPDATE", "no rows proposed for insertion within the same command have duplicate constrained values")
 }
 
-// rivalOf makes the event of the row that Find has found in the way of a new one.
-func (r *run) rivalOf(e event, found []types.Value) event {
+// rivalOf makes the event of the row that is in the way of a new one. found fills in the old row.
+func rivalOf(e event, found func(in frame)) event {
 	k := e.Conflict
 	rival := event{eventKind: eventKind{RowChange: k, acted: e.acted}, frame: make(frame, k.Slots), turn: e.turn.OnConflict(), line: e.line}
-	rival.frame.take(k.Find, found)
-	rival.frame[plan.SlotPlace] = types.IntValue(r.tx.Place(uint32(found[plan.SlotTable].Int64()), found[plan.SlotPlace].Int64()))
+	found(rival.frame)
 	copy(rival.frame[k.New(0):], rival.frame[k.Old(0):k.New(0)])
 	rival.clearGenerated()
 	return rival
@@ -65,13 +64,13 @@ func (r *run) upsert(stored, e event) error {
 			return refusal
 		}
 	}
-	if err == nil && stored.OnlyRivals {
-		err = r.test(stored, stored.Violated)
-	}
 	if err != nil || e.Conflict.Event == 0 {
 		return err
 	}
-	rival := r.rivalOf(e, found)
+	rival := rivalOf(e, func(in frame) {
+		in.take(e.Conflict.Find, found)
+		in[plan.SlotPlace] = types.IntValue(r.tx.Place(uint32(in[plan.SlotTable].Int64()), in[plan.SlotPlace].Int64()))
+	})
 	if r.changed.has(rival.place()) {
 		return errUpsertedTwice()
 	}
@@ -104,63 +103,56 @@ func (r *run) findRival(e event) ([]types.Value, error) {
 // upsertAll is upsert for rows whose turns run no other statement.
 func (r *run) upsertAll(events []event) error {
 	var written []event
-	err := r.tx.Upsert(r.ctx, r.writing(events[0].Upsert, len(events)), func(u *txn.Upserting) error {
+	changes, err := r.change(events[0].RowChange, events[0].Upsert, false, func(b *tablewriter.Batch) error {
 		written = written[:0]
-		changed := places{}
 		for _, e := range events {
-			done, err := r.tryUpsert(u, e, changed)
+			done, err := r.addUpsert(b, e)
 			if err != nil {
 				return err
 			} else if done.frame != nil {
-				changed.add(done.newPlace())
 				written = append(written, done)
 			}
 		}
 		return nil
 	})
-	for i := 0; err == nil && i < len(written); i++ {
-		r.changed.add(written[i].place())
-		r.changed.add(written[i].newPlace())
-		err = r.done(written[i])
-	}
 	if err != nil {
 		return err
 	}
-	return r.noteDangling(written...)
-}
-
-// tryUpsert writes one of these rows or updates its rival, and returns the event of that. It returns none where the rival stays as it
-// is. changed has the rows that this attempt has written so far.
-func (r *run) tryUpsert(u *txn.Upserting, e event, changed places) (done event, err error) {
-	var found []types.Value
-	if err := u.Find(r.portalOf(e.Conflict.Find, e.frame), keepFirst(&found)); err != nil {
-		return done, err
-	} else if found == nil {
-		err := u.Write(e.RowChange, e.row())
-		e.frame[plan.SlotPlace] = types.IntValue(r.tx.LastInserted(e.Relation.OID))
-		return e, err
-	}
-	if e.OnlyRivals {
-		if err := r.test(e, e.Violated); err != nil {
-			return done, err
+	for i, e := range written {
+		e.frame[plan.SlotPlace] = types.IntValue(changes[i].Place)
+		r.changed.add(e.place())
+		r.changed.add(e.newPlace())
+		if err := r.done(e); err != nil {
+			return err
 		}
 	}
-	rowid, rival := found[plan.SlotPlace].Int64(), r.rivalOf(e, found)
-	updates := rival.Event != 0
-	if updates && (changed.has(rival.place()) || r.changed.has(rival.place())) {
-		return done, errUpsertedTwice()
-	} else if updates {
-		updates, err = r.resolve(rival, e)
+	return r.noteWritten(written, changes)
+}
+
+// addUpsert adds one of these rows to a batch, or the update of its rival, and returns the event of that. It returns none where the rival
+// stays as it is.
+func (r *run) addUpsert(b *tablewriter.Batch, e event) (none event, err error) {
+	found, err := b.Upsert(e.row())
+	switch {
+	case err != nil || found == nil:
+		return e, err
+	case e.Conflict.Event == 0:
+		return none, nil
+	case found.InBatch || r.changed.has(place{e.Relation.OID, found.Place}):
+		return none, errUpsertedTwice()
 	}
-	if err == nil && updates {
-		err = r.generate(rival)
+	rival := rivalOf(e, func(in frame) {
+		in[plan.SlotPlace], in[plan.SlotTable], in[plan.SlotVersion] = types.IntValue(found.Place), e.frame[plan.SlotTable], found.Version
+		copy(in[e.Conflict.Old(0):], found.Columns)
+	})
+	if updates, err := r.resolve(rival, e); err != nil || !updates {
+		return none, err
 	}
-	if err == nil && updates {
-		err = r.verify(rival)
+	if err := r.generate(rival); err != nil {
+		return none, err
 	}
-	if err != nil || !updates { // An error stands only if the rival is still the same once it is locked.
-		u.Meet(rowid)
-		return done, err
+	if err := r.verify(rival); err != nil {
+		return none, err
 	}
-	return rival, u.Write(rival.RowChange, rival.row())
+	return rival, b.Add(rival.row())
 }

@@ -52,11 +52,20 @@ func (c *Conn) MissingIndexes(indexes []*storage.Tree) (names []string, err erro
 	}
 	defer r.End(nil)
 	for _, tree := range indexes {
-		if index := c.indexNamed(tree.Name); index == nil || (index.FpPartIdxWhere != 0) != tree.Partial {
+		if !r.Has(tree) {
 			names = append(names, tree.Name)
 		}
 	}
 	return names, nil
+}
+
+// Has tells whether the state has a table or an index.
+func (r *Reading) Has(tree *storage.Tree) bool {
+	if tree.Keys == nil {
+		return r.conn.tableNamed(tree.Name) != nil
+	}
+	index := r.conn.indexNamed(tree.Name)
+	return index != nil && (index.FpPartIdxWhere != 0) == tree.Partial
 }
 
 // Open implements storage.Snapshot.

@@ -53,18 +53,6 @@ func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types
 	return dst
 }
 
-// FillOperation is the operation that stores the rows of a statement's query, or nil if there are none. given are the parameters of the
-// statement, with these rows.
-func FillOperation(st *plan.Statement, given []types.Value, number int) *raftlog.Operation {
-	op := &raftlog.Operation{Kind: raftlog.OpExec, Statement: number, SQL: st.Fill.SQL, Verb: st.Fill.Verb, Counts: st.Fill.Counts}
-	if rows := given[len(st.Params)]; builtin.IsSpooled(rows) {
-		op.Listed, op.Params = true, []types.Value{rows}
-	} else if op.Params, op.Sets = builtin.RowValues(rows); op.Sets == 0 {
-		return nil
-	}
-	return op
-}
-
 // Validated is a query of the statement that the log makes again: what it gives must be what
 // the client was shown.
 func (p *Plan) Validated(number int, sql string, params []types.Value) raftlog.Operation {

@@ -40,8 +40,6 @@ type Plan struct {
 	// TableLocks are taken before the statement runs, StraightLocks in the place of those of its rows.
 	TableLocks, StraightLocks []locks.Item
 	descendants               map[uint32]descendantLocks
-	indexes                   *indexTexts
-	rowStatements             *rowStatements
 
 	Kin
 
@@ -99,9 +97,8 @@ type Kin struct {
 
 // New wraps the plan of a statement of text, made for cat, with what running it needs.
 func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog) *Plan {
-	p := &Plan{Statement: st, Raw: raw, Text: text, indexes: new(indexTexts), Last: new(atomic.Bool), Fingerprint: new(atomic.Pointer[Fingerprint])}
+	p := &Plan{Statement: st, Raw: raw, Text: text, Last: new(atomic.Bool), Fingerprint: new(atomic.Pointer[Fingerprint])}
 	p.Version, p.Catalog, p.Usage, p.Twin = cat.Version, cat, new(atomic.Pointer[sqlite.Usage]), new(atomic.Pointer[Plan])
-	p.rowStatements = new(rowStatements)
 	if st.Kind != plan.Copy && st.Columns != nil {
 		p.Show(st.Columns)
 	}
@@ -345,4 +342,11 @@ func (p *Plan) UnderWay() *Plan {
 	next := *p
 	next.Families = p.Catalog
 	return &next
+}
+
+// indexesExpressions tells whether a table has a partial index, or one over an expression.
+func indexesExpressions(r *catalog.Relation) bool {
+	return r != nil && slices.ContainsFunc(r.Indexes, func(i *catalog.Index) bool {
+		return i.Where != "" || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return key.Num == 0 })
+	})
 }

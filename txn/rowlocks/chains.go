@@ -6,6 +6,7 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -119,10 +120,8 @@ func sameKeys(r *catalog.Relation, was, is []types.Value) bool {
 	if was == nil || is == nil {
 		return false
 	}
-	for i, c := range r.LiveColumns() {
-		if !was[i].Identical(is[i]) && slices.ContainsFunc(r.Indexes, func(ix *catalog.Index) bool {
-			return ix.Unique && plain(ix) && slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool { return k.Num == c.Num })
-		}) {
+	for i, f := range descriptor.NewTable(r).Fields {
+		if f.Key && !was[i].Identical(is[i]) {
 			return false
 		}
 	}

@@ -25,7 +25,8 @@ func TestUpdateChains(t *testing.T) {
 	} {
 		f := newFixture(t, family)
 		found, rows := f.workspace(), []rowlocks.Row{{Item: locks.OnRow(f.oid("parent"), 1, k.mode)}}
-		f.commit(k.others)
+		f.commit("BEGIN") // A write that goes straight to the log has nobody waiting for its rows.
+		f.commit(k.others + "; COMMIT")
 
 		chains, now := rowlocks.NewChains(f.store, found, rows, 0), f.workspace()
 		chains.Follow(now)

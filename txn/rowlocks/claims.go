@@ -10,6 +10,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/txn/tablewriter"
 )
 
 // Claimant makes the claims (locks.Claim) of a statement's new rows for EXCLUDE constraints and deferrable keys,
@@ -100,7 +101,7 @@ func (s Scope) claimsOf(index *catalog.Index, keys [][]types.Value) (claims []cl
 			}
 		}
 		if values := raftlog.AppendValues(nil, others); len(values) <= locks.ClaimBytesMax {
-			claims = append(claims, claim{locks.Claim{Group: s.hash(index, equal), Values: string(values)}, key})
+			claims = append(claims, claim{locks.Claim{Group: tablewriter.KeyHash(s.Plan.Catalog, index, equal), Values: string(values)}, key})
 		}
 	}
 	return claims

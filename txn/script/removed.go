@@ -12,7 +12,6 @@ import (
 type removal struct {
 	rows   []locks.Item
 	before *removal
-	steps  int      // that are in the list
 	tables []uint32 // of all rows in the list
 }
 
@@ -31,9 +30,9 @@ func (r *removal) with(rows []locks.Item) *removal {
 	if len(rows) == 0 {
 		return r
 	}
-	next := &removal{rows: rows, before: r, steps: 1}
+	next := &removal{rows: rows, before: r}
 	if r != nil {
-		next.steps, next.tables = r.steps+1, slices.Clip(r.tables)
+		next.tables = slices.Clip(r.tables)
 	}
 	for _, row := range rows {
 		if !slices.Contains(next.tables, row.Key.Relation) {
@@ -61,14 +60,6 @@ func (t *Script) removed() *removal {
 		return t.Steps[n-1].removed
 	}
 	return nil
-}
-
-// Removals counts the steps that have taken rows out of the snapshot.
-func (t *Script) Removals() int {
-	if r := t.removed(); r != nil {
-		return r.steps
-	}
-	return 0
 }
 
 // Removed tells whether a row has been taken out of the snapshot.

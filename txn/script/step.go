@@ -47,7 +47,6 @@ type Step struct {
 	Notified   []types.Value       // channels and payloads in turn, that it has sent in the workspace
 	Sequences  []raftlog.Operation // give the transaction's own sequences the state that it has left them in
 	Drawn      sequence.Drawn      // what it has got from all other sequences
-	Open       bool                // it has left foreign keys for later to satisfy
 
 	// OnSnapshot, of a Check without operations, does in the transaction's snapshot what others have done since. The log
 	// and all newer states have no need of that. Either it takes out the rows Removes, which are not what they were, or it

@@ -2,7 +2,7 @@
 // and three sessions at READ COMMITTED and REPEATABLE READ, and runs each on PostgreSQL and on three nodes in
 // the test's process, every session on a node of its own. The same statements must wait, all must give the same
 // answers, and the same rows must be left. Only the order of rows is not compared. The nodes play each schedule a second time with
-// long blocks, which get the changes of others in other ways than short ones, and a third time with little memory
+// long blocks, and a third time with little memory
 // (testdata/known/cramped.txt pins the differences of that run).
 //
 // At SERIALIZABLE Polyreme may refuse and wait where PostgreSQL does not. So there the schedules run on the nodes

@@ -47,7 +47,7 @@ func (m *migration) block() {
 	} else {
 		m.say("BEGIN")
 	}
-	if m.IntN(2) == 0 { // A long block takes in the changes of others in other ways than a short one.
+	if m.IntN(2) == 0 {
 		m.say("INSERT INTO owner SELECT generate_series(%d, %[1]d + 99)", m.fresh())
 	}
 	for range m.IntN(4) { // Until its first DDL the block shares its tables.

@@ -1,14 +1,11 @@
 package ddl
 
 import (
-	"strings"
-
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -115,33 +112,22 @@ func (d *Planner) typeNameOf(x tree.Expr, column string) *ast.TypeName {
 	return d.names.NameOfType(oid, typmod)
 }
 
-// Fill is a query whose rows become those of a table, and the INSERT that stores one of them.
+// Fill is a query whose rows become those of a table. A row has the columns of that table, and then its hidden ones.
 type Fill struct {
 	Query *tree.Query
-	SQL   string
+	Table *catalog.Relation
 }
 
 // fill puts the rows of a query into a table that has none.
 func (d *Planner) fill(rel *catalog.Relation, q *tree.Query) *Fill {
-	var columns []string
-	for _, c := range rel.Columns {
-		columns = append(columns, c.Physical)
-	}
-	for _, h := range rel.HiddenColumns() {
-		columns = append(columns, h.Physical)
-	}
 	s := &analyze.Scope{}
 	source := d.analyzer.QueryEntry(s, d.withHidden(rel, q))
 	rows := &tree.Query{Level: &s.Level, From: []tree.FromItem{&tree.FromEntry{Entry: source}}}
-	for i := range columns {
+	for i := range len(rel.Columns) + len(rel.HiddenColumns()) {
 		rows.Targets = append(rows.Targets, tree.Target{X: tree.NewVar(source, i, -1)})
 	}
-	if columns == nil { // SQLite numbers the rows
-		columns, rows.Targets = []string{catalog.RowIDColumn}, []tree.Target{{X: &tree.Const{Base: tree.Typed(types.Int8OID, -1, -1)}}}
+	if rows.Targets == nil { // A list of rows needs a column.
+		rows.Targets = []tree.Target{{X: &tree.Const{Base: tree.Typed(types.Int8OID, -1, -1)}}}
 	}
-	values := "?" + strings.Repeat(", ?", len(columns)-1)
-	if rel.Versioned {
-		columns, values = append(columns, catalog.VersionColumn), values+", "+emit.NewVersionSQL
-	}
-	return &Fill{rows, "INSERT INTO " + rel.Physical + "(" + strings.Join(columns, ", ") + ") VALUES (" + values + ")"}
+	return &Fill{rows, rel}
 }

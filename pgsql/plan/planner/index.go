@@ -1,11 +1,10 @@
 package planner
 
 import (
-	"cmp"
 	"slices"
 
-	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/storage"
 )
@@ -77,15 +76,12 @@ var postingKeys = make([]storage.Key, 2)
 
 func (s *scan) indexOf(p *planner, def *catalog.Index, rowid indexKey) *index {
 	cat := p.Common.Collations.Catalog
-	ix := &index{def: def, name: def.Name, tree: &storage.Tree{Name: def.Physical, Partial: def.Where != ""}, covers: readsOf(rowid.xs)}
-	for _, n := range def.StoredOrder() {
+	ix := &index{def: def, name: def.Name, tree: descriptor.IndexTree(cat, s.table, def), covers: readsOf(rowid.xs)}
+	for i, n := range def.StoredOrder() {
 		column, exact := def.Columns[n], cat.ExactCollation(def, n)
-		key := indexKey{marksNulls: def.NullsNotDistinct && def.Immediate()}
-		if key.Desc = column.Desc; !s.table.System {
-			key.Collation = cmp.Or(exact, cat.KeyOrder(column).Collation(column.Type))
-		}
+		key := indexKey{Key: ix.tree.Keys[i], marksNulls: def.NullsNotDistinct && def.Immediate()}
 		if key.Collation != "" {
-			key.Compare, key.equality = builtin.CollationNamed(key.Collation), expr.OrderNamed(key.Collation, column.Type).ForEquality().Collation
+			key.equality = expr.OrderNamed(key.Collation, column.Type).ForEquality().Collation
 		}
 		stored := s.table.ColumnByNum(column.Num)
 		if slot := s.slotOf(s.table, stored); slot != expr.Discard && exact == "" {
@@ -93,7 +89,7 @@ func (s *scan) indexOf(p *planner, def *catalog.Index, rowid indexKey) *index {
 				ix.covers = ix.covers.Union(key.xs[0].Reads())
 			}
 		}
-		ix.keys, ix.tree.Keys = append(ix.keys, key), append(ix.tree.Keys, key.Key)
+		ix.keys = append(ix.keys, key)
 	}
 	ix.bound = def.Where == "" && !def.HasColumn(0)
 	if def.Inverted {

@@ -3,6 +3,7 @@ package planner
 import (
 	"slices"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
@@ -29,8 +30,8 @@ type Config struct {
 	Parallel bool
 	// Presorts and ComparesBounds allow what level.PresortedAggregates and level.RangeComparisons describe.
 	Presorts, ComparesBounds bool
-	// WithFormula asks for Query.Formula.
-	WithFormula bool
+	// WithFormula asks for Query.Formula, and WithFunction for Query.Function.
+	WithFormula, WithFunction bool
 	// Explain is nil unless the plan is made to be shown.
 	Explain *Explaining
 }
@@ -59,6 +60,8 @@ type Query struct {
 	Parallel bool
 	// Formula, unless it is nil, computes the only value of a query that reads nothing and calls no volatile function.
 	Formula *expr.Formula
+	// Function computes the first value of a query that has one row and reads no table. Its arguments are the parameters.
+	Function builtin.Formula
 	// Cost is what the planner expects a run to cost, in the units of EXPLAIN.
 	Cost float64
 	// Operators counts them, as a measure of its size.
@@ -67,6 +70,16 @@ type Query struct {
 	Shown *explain.Node
 
 	assumptions []func(*distribution.Facts) bool
+}
+
+// firstValue is Function by a run of the executor.
+func (q *Query) firstValue(env *builtin.Env, args []types.Value) (types.Value, error) {
+	run := q.Start(nil, env, args)
+	defer run.Close()
+	if more, err := run.Next(); !more {
+		return types.Value{}, err
+	}
+	return run.Column(0).Clone(), nil
 }
 
 // Fits tells whether the plan is right, and about the best, for some facts.
@@ -116,8 +129,14 @@ func Plan(q *tree.Query, config Config) *Query {
 		p.showing = newShowing(config.Explain)
 	}
 	rows, columns := p.bindQuery(q)
-	if p.WithFormula && isOneRow(rows) && len(columns) == 1 && columns[0].Invariant() && !columns[0].Costly() {
+	plain := isOneRow(rows) && len(columns) == 1 && columns[0].Invariant() && !columns[0].Costly()
+	switch {
+	case p.WithFormula && plain:
 		p.query.Formula = p.compiler.Formula(columns[0])
+	case p.WithFunction && plain:
+		p.query.Function = p.compiler.Function(columns[0])
+	case p.WithFunction:
+		p.query.Function = p.query.firstValue
 	}
 	rows, columns = p.inSlots(rows, columns[:len(q.Visible())])
 	for _, c := range columns {

@@ -1,0 +1,156 @@
+package descriptor
+
+import (
+	"cmp"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/exec/storage"
+	"polyreme/pgsql/types"
+)
+
+// Index describes a b-tree of a table, or the primary key that is its rowid.
+type Index struct {
+	Definition *catalog.Index
+	// Tree is that of the table for a primary key that is the rowid.
+	Tree *storage.Tree
+	// Search finds the rows that have a key of AppendKey.
+	Search Search
+	// Reads are the fields that decide about the key of a row, and about whether the index has that row.
+	Reads []int
+
+	parts     []keyPart
+	predicate *source // It is nil unless the index is partial.
+}
+
+// source gives a value of a row: the result of a formula, or without one a field.
+type source struct {
+	formula builtin.Formula
+	field   int
+}
+
+func (s *source) of(env *builtin.Env, row []types.Value) (types.Value, error) {
+	if s.formula == nil {
+		return row[s.field], nil
+	}
+	return s.formula(env, row)
+}
+
+// keyPart is one value of a key.
+type keyPart struct {
+	source
+	order storage.Key
+	exact bool        // The value is stored as a text, since only texts have collations.
+	null  types.Value // It is stored in the place of NULL.
+}
+
+// Compiler turns an expression of the catalog into a formula whose arguments are the fields of a row. It also names those that the formula reads.
+type Compiler func(expression string) (formula builtin.Formula, reads []int)
+
+// IsRowID tells whether an index stands for the rowid of its table, and so has no tree of its own.
+func IsRowID(i *catalog.Index) bool { return i.Primary && i.Physical == "" }
+
+// IsOrdered tells whether AddIndex can describe an index.
+func IsOrdered(i *catalog.Index) bool { return IsRowID(i) || i.Physical != "" && !i.Inverted }
+
+// AddIndex describes one more index of the table.
+func (t *Table) AddIndex(cat *catalog.Catalog, def *catalog.Index, compile Compiler) {
+	ix := &Index{Definition: def, Tree: IndexTree(cat, t.Relation, def)}
+	inField := func(name string) source {
+		ix.Reads = append(ix.Reads, t.field(name))
+		return source{field: t.field(name)}
+	}
+	computed := func(expression, hidden string) source {
+		if def.Computed {
+			return inField(hidden)
+		}
+		formula, reads := compile(expression)
+		ix.Reads = append(ix.Reads, reads...)
+		return source{formula: formula}
+	}
+	var whole []int
+	for i, n := range def.StoredOrder() {
+		part := keyPart{order: ix.Tree.Keys[i], exact: cat.ExactCollation(def, n) != ""}
+		if column := def.Columns[n]; column.Num != 0 {
+			part.source = inField(t.Relation.ColumnByNum(column.Num).Physical)
+		} else {
+			part.source = computed(column.Expr, def.HiddenKey(n))
+		}
+		if def.NullsNotDistinct && def.Immediate() {
+			part.null = nullMarker(def.Columns[n].Type, part.exact)
+		}
+		ix.parts, whole = append(ix.parts, part), append(whole, i)
+	}
+	if def.Where != "" {
+		ix.predicate = new(computed(def.Where, def.HiddenPredicate()))
+	}
+	if IsRowID(def) {
+		ix.Tree = t.Tree
+	}
+	ix.Search = Search{Table: t, Paths: []Path{{ix.Tree, whole}}}
+	t.Indexes = append(t.Indexes, ix)
+}
+
+// nullMarker stands for NULL under NULLS NOT DISTINCT. It has another storage class than all values of its key.
+func nullMarker(of types.OID, exact bool) types.Value {
+	if types.StrictDecl(of) == "BLOB" && !exact {
+		return types.TextValue("")
+	}
+	return types.BlobValue([]byte{})
+}
+
+// IndexTree returns the order of an index.
+func IndexTree(cat *catalog.Catalog, table *catalog.Relation, def *catalog.Index) *storage.Tree {
+	tree := &storage.Tree{Name: def.Physical, Partial: def.Where != ""}
+	for _, n := range def.StoredOrder() {
+		column, collation := def.Columns[n], ""
+		if !table.System {
+			collation = cmp.Or(cat.ExactCollation(def, n), cat.KeyOrder(column).Collation(column.Type))
+		}
+		key := orderNamed(collation)
+		key.Desc = column.Desc
+		tree.Keys = append(tree.Keys, key)
+	}
+	return tree
+}
+
+func orderNamed(collation string) storage.Key {
+	if collation == "" {
+		return storage.Key{}
+	}
+	return storage.Key{Collation: collation, Compare: builtin.CollationNamed(collation)}
+}
+
+// AppendKey appends the key of a row as the index stores it, without the rowid. It appends nothing if the predicate leaves the row out.
+// The key may share memory with the row.
+func (ix *Index) AppendKey(key []types.Value, env *builtin.Env, row []types.Value) ([]types.Value, error) {
+	if ix.predicate != nil {
+		if holds, err := ix.predicate.of(env, row); err != nil || holds.IsNull() || !holds.Bool() {
+			return key, err
+		}
+	}
+	for i := range ix.parts {
+		part := &ix.parts[i]
+		v, err := part.of(env, row)
+		switch {
+		case err != nil:
+			return key, err
+		case v.IsNull():
+			v = part.null
+		case part.exact:
+			v = types.TextBytes(v.Bytes)
+		}
+		key = append(key, v)
+	}
+	return key, nil
+}
+
+// Compare orders two keys as the index does.
+func (ix *Index) Compare(a, b []types.Value) int {
+	for i := range ix.parts {
+		if order := ix.parts[i].order.Order(&a[i], &b[i]); order != 0 {
+			return order
+		}
+	}
+	return 0
+}

@@ -1,0 +1,90 @@
+// Package descriptor says how the rows of a table are stored in trees: which fields a row has, which key each index gives it, and by
+// which trees the rows at both ends of a foreign key are found.
+//
+// A descriptor is made of the catalog alone, and does not change afterwards. With it Go computes the keys that the file has,
+// and needs no definition of SQLite's. Table.Check compares the two.
+package descriptor
+
+import (
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/exec/storage"
+)
+
+// None stands for a field that a table lacks.
+const None = -1
+
+// Table describes the tree of a table. A row is a value for each of its Fields.
+type Table struct {
+	Relation *catalog.Relation
+	Tree     *storage.Tree
+	// Fields are the columns that are not dropped, then the hidden columns of computed indexes, and last the version.
+	Fields []Field
+	// Columns is how many of the fields are columns of the user.
+	Columns int
+	// RowID is the field that is the rowid. It is None in a table that numbers its rows.
+	RowID int
+	// Version is the field that has xmin. It is None in a table without versions.
+	Version int
+	// Indexes are those that AddIndex has described.
+	Indexes []*Index
+}
+
+// Field is one value of a stored row.
+type Field struct {
+	// Name is the name that the store has for the field.
+	Name string
+	// Key tells that a foreign key could refer to the field. A row is locked FOR UPDATE to change such a field.
+	Key bool
+	// Refers tells that the field is a column of one of the table's own foreign keys.
+	Refers bool
+}
+
+// NewTable describes a table, without its indexes.
+func NewTable(r *catalog.Relation) *Table {
+	t := &Table{Relation: r, Tree: &storage.Tree{Name: r.Physical}, Version: None}
+	for _, c := range r.LiveColumns() {
+		t.Fields = append(t.Fields, Field{Name: c.Physical, Key: isKey(r, c.Num), Refers: refers(r, c.Num)})
+	}
+	t.Columns, t.RowID = len(t.Fields), t.field(r.RowID)
+	for _, h := range r.HiddenColumns() {
+		t.Fields = append(t.Fields, Field{Name: h.Physical})
+	}
+	if r.Versioned {
+		t.Version = len(t.Fields)
+		t.Fields = append(t.Fields, Field{Name: catalog.VersionColumn})
+	}
+	return t
+}
+
+// Select returns the columns by which a cursor reads a whole row.
+func (t *Table) Select() []storage.Column {
+	columns := make([]storage.Column, len(t.Fields))
+	for i, f := range t.Fields {
+		columns[i] = storage.Column{Name: f.Name, Slot: i}
+	}
+	return columns
+}
+
+// AppendOthers appends what a row, or a list of its fields, has besides its rowid.
+func AppendOthers[T any](dst []T, t *Table, fields []T) []T {
+	return append(append(dst, fields[:max(t.RowID, 0)]...), fields[t.RowID+1:]...)
+}
+
+// field returns the number of the field with a name, or None.
+func (t *Table) field(name string) int {
+	return slices.IndexFunc(t.Fields, func(f Field) bool { return f.Name == name })
+}
+
+func isKey(r *catalog.Relation, column int16) bool {
+	return slices.ContainsFunc(r.Indexes, func(i *catalog.Index) bool {
+		return i.Unique && i.Where == "" && !i.NullsNotDistinct && !i.HasColumn(0) && i.HasColumn(column)
+	})
+}
+
+func refers(r *catalog.Relation, column int16) bool {
+	return slices.ContainsFunc(r.Constraints, func(k *catalog.Constraint) bool {
+		return k.Kind == catalog.ForeignKey && slices.Contains(k.Columns, column)
+	})
+}
