@@ -51,7 +51,7 @@ func (s *Session) run(ctx context.Context, p *portal, rowsMax int64, last bool, 
 
 // announce sends the notices of a statement's plan, once it is known which objects the statement skips.
 func (s *Session) announce(ctx context.Context, p *portal, r *pgwire.Reply) error {
-	if err := s.client.Resurvey(ctx, &p.Portal); err != nil {
+	if err := s.client.FollowDDL(ctx, &p.Portal); err != nil {
 		return err
 	}
 	for _, n := range p.Plan.Notices {

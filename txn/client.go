@@ -147,6 +147,8 @@ type Client struct {
 	locals         locals
 	drawn          sessionValues
 	oids           catalog.OIDs // for the objects that it makes
+	roleOIDs       catalog.OIDs // reserved by numberRole
+	rolesMade      uint32
 	functions      catalogFunctions
 	formulas       formulaEnv
 	foreignKeys    tablewriter.ForeignKeys

@@ -93,7 +93,10 @@ func (t *Transaction) logScript(ctx context.Context) error {
 		case result.Status == raftlog.Held:
 			attempt, err = 0, t.awaitPrepared(ctx, &result)
 		case result.Status == raftlog.SchemaChanged:
-			err = t.followSchema(ctx)
+			if t.changesSchema() { // Such transactions take turns, since each commit may outdate the entries of the others.
+				t.lockIfPossible(ctx, []locks.Item{locks.OnTurn(0)})
+			}
+			err = t.rebaseOnNewest(ctx)
 		case result.Status == raftlog.Outdated && result.Statement >= len(t.lockConditions()):
 		case result.Status == raftlog.Conflict && len(t.hot.unconfirmed) > 0:
 			err = t.confirm(ctx)
@@ -150,15 +153,6 @@ func (t *Transaction) lockForCommit(ctx context.Context) error {
 func (c *Client) lockCommitting(ctx context.Context, tables ...uint32) error {
 	_, err := c.request(ctx, locks.Request{Items: locks.OnTables(tables, locks.Committing), Patience: c.settings.CommitTimeout})
 	return err
-}
-
-// followSchema plans the script again for the newest schema. Transactions with DDL take turns at this, since each commit outdates the
-// plans of the others.
-func (t *Transaction) followSchema(ctx context.Context) error {
-	if t.changesSchema() {
-		t.lockIfPossible(ctx, []locks.Item{locks.OnTurn(0)})
-	}
-	return t.rebaseOnNewest(ctx)
 }
 
 // explainConflict finds out why the log has refused the rows of the transaction: a key that somebody took

@@ -37,6 +37,8 @@
 // pending.go). Its COMMIT sends the tables that it has changed much ahead of the entry, whole (replace.go), and of others the many
 // rows (patch.go). All of that, the keys of new indexes, and row changes for which an entry has no room, travel by package bulk.
 //
+// DDL is planned once. Later statements and COMMIT lay its edits over the newest catalog (schema.go).
+//
 // SERIALIZABLE adds that what was read must be unchanged, too (serializable.go).
 //
 // What a transaction does to temporary tables stays with its session (local.go, needs.go).

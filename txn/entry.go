@@ -39,10 +39,15 @@ func statusOf(result *raftlog.Result) raftlog.Status {
 	switch e := result.Err; {
 	case result.Status == raftlog.ResultLost:
 		return raftlog.Applied
-	case result.Status == raftlog.Failed && e != nil && e.Code == pgerr.UniqueViolation && e.Schema == sqlfsm.RawSchema && strings.HasPrefix(e.Table, "pg_"):
-		return raftlog.SchemaChanged // others have given the same name: planned again, the statement says so
+	case result.Status == raftlog.Failed && e != nil && nameIsTaken(e):
+		return raftlog.SchemaChanged
 	}
 	return result.Status
+}
+
+// nameIsTaken tells whether DDL has failed because others have given an object the same name.
+func nameIsTaken(e *pgerr.Error) bool {
+	return e.Code == pgerr.UniqueViolation && e.Schema == sqlfsm.RawSchema && strings.HasPrefix(e.Table, "pg_")
 }
 
 // errLocksLost refuses the entry of a transaction that has lost locks.

@@ -92,20 +92,20 @@ func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.It
 	if err := c.lockBehindSnapshot(ctx, p.Plan, items); err != nil {
 		return err
 	}
-	if names == 0 {
-		if err := c.followNamesakes(ctx, p.Plan); err != nil {
+	if !c.Shares() && c.tx.inWorkspace() && (p.Plan.AsStatement() || c.waits != waits) {
+		if err := c.tx.followOthers(ctx); err != nil {
 			return err
 		}
 	}
 	cat, err := c.Catalog(ctx)
 	if err == nil {
-		err = c.LookUp(ctx, cat, func(cat *catalog.Catalog) error { return c.Refresh(ctx, p, cat) })
+		err = c.refit(ctx, p, cat)
 	}
 	if err != nil && cat != nil && c.waits != waits {
 		err = cmp.Or(p.Plan.DroppedMeanwhile(cat), err)
 	}
-	if names == 0 && c.waits != waits && pgerr.Code(err) == pgerr.DuplicateTable {
-		return plans.NameTaken(err)
+	if names == 0 && c.waits != waits {
+		err = p.Plan.NameTaken(err)
 	}
 	if err == nil && first && c.tx.reader != nil {
 		return c.tx.dropUnfitSnapshot(ctx, p.Plan)

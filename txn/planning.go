@@ -83,7 +83,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 	}
 	options, drawn := c.optionsOf(ctx, cat, literals), c.oids
 	options.ParamTypes, options.ByExecutor, options.Families = declared, under.ByExecutor, under.Families
-	options.Gone = under.Gone
+	options.Gone, options.RoleOID = under.Gone, under.RoleOID
 	var named []uint32
 	options.Named = func(r *catalog.Relation) {
 		if plans.Lockable(r) && !slices.Contains(named, r.OID) {
@@ -93,8 +93,6 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 	try := func() (*plan.Statement, error) {
 		if under.Replica != nil {
 			return plan.Replicate(under.Replica, options)
-		} else if ran := under.Ran; ran != nil {
-			return plan.Again(ran.Statement, ran.Catalog, raw, text, options)
 		}
 		return plan.Plan(raw, text, options)
 	}
@@ -120,7 +118,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 	p.OIDs = catalog.OIDs{Next: drawn.Next, End: c.oids.Next}
 	p.Private = c.tx != nil && c.tx.schema() == cat.Replicated()
 	p.Meaning, p.Settings, p.Literals = c.Meaning(literals), c.settings, literals
-	p.ByExecutor, p.Families, p.Gone, p.Replica, p.Ran = under.ByExecutor, under.Families, under.Gone, under.Replica, under.Ran
+	p.ByExecutor, p.Families, p.Gone, p.Replica, p.RoleOID = under.ByExecutor, under.Families, under.Gone, under.Replica, under.RoleOID
 	c.notePlan(p)
 	return p, nil
 }
@@ -183,17 +181,6 @@ func (c *Client) planAgain(ctx context.Context, was *plans.Plan, cat *catalog.Ca
 	return next, nil
 }
 
-// planSame is planAgain for a change of the schema that takes the place of the one before,
-// whose new objects keep their OIDs: the client may have seen them.
-func (c *Client) planSame(ctx context.Context, was *plans.Plan, cat *catalog.Catalog) (*plans.Plan, error) {
-	own := c.oids
-	c.oids = was.OIDs
-	next, err := c.planAgain(ctx, was, cat)
-	c.node.OIDs.Give(c.oids)
-	c.oids = own
-	return next, err
-}
-
 // LookUp runs look, which finds what names of a statement mean, on a catalog. When that fails, it makes sure that this node
 // has not just missed a schema change that was acknowledged elsewhere. A node that cannot know says that, not that a name
 // does not exist.
@@ -226,19 +213,9 @@ func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*ca
 	return look(newer)
 }
 
-// followOthers gives a transaction that has changed the schema what others have done to it since.
-func (t *Transaction) followOthers(ctx context.Context) error {
-	newest := t.node.Store.SchemaVersion()
-	if t.script.Schema().Base == uint64(newest) {
-		return nil
-	}
-	if err := t.Flush(ctx); err != nil || t.hasWorkspace() && t.space.Schema == newest {
-		return err
-	}
-	if t.repeatableRead() {
-		return t.followOnSnapshot(ctx)
-	}
-	return t.rebase(ctx)
+// refit is Refresh within LookUp.
+func (c *Client) refit(ctx context.Context, p *Portal, cat *catalog.Catalog) error {
+	return c.LookUp(ctx, cat, func(cat *catalog.Catalog) error { return c.Refresh(ctx, p, cat) })
 }
 
 // freshPlan makes sure that p is planned for the newest catalog here, that it has the locks of that plan,

@@ -33,12 +33,12 @@ type Portal struct {
 	// Planned, unless it is nil, is what the executor runs for the plan's query.
 	Planned *planner.Query
 
-	ahead    *script.Ahead // what was done for its DDL beforehand, or nil
-	called   bool          // Params has the results of the plan's Calls
-	surveyed bool          // Client.Resurvey has seen it
-	long     bool          // what is left of that DDL would take the log long
-	copied   copied        // the rows of COPY FROM, unless Params has them
-	sets     int           // how many it has then
+	ahead  *script.Ahead // what was done for its DDL beforehand, or nil
+	called bool          // Params has the results of the plan's Calls
+	newest bool          // Client.FollowDDL has seen it
+	long   bool          // what is left of that DDL would take the log long
+	copied copied        // the rows of COPY FROM, unless Params has them
+	sets   int           // how many it has then
 
 	line   int          // of these, see Line
 	byKey  *firstLook   // while a write by key runs on a state that may be older than the statement; else nil

@@ -107,8 +107,8 @@ func (t *Transaction) writable(cat *catalog.Catalog) (tables []*catalog.Relation
 		if r == nil || !r.Stored() || r.Key != nil || r.System && !r.OfLargeObjects() {
 			continue
 		}
-		// ON COMMIT may empty a temporary table, and the client is shown nothing of a provisional one.
-		if !r.IsTemporary() && !slices.Contains(t.provisional, oid) {
+		// ON COMMIT may empty a temporary table.
+		if !r.IsTemporary() {
 			tables = append(tables, r)
 		}
 	}

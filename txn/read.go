@@ -15,7 +15,7 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 	if err := c.followLocal(ctx, p); err != nil {
 		return err
 	}
-	if err := c.followAuthority(ctx, p); err != nil {
+	if err := c.followBefore(ctx, p); err != nil {
 		return err
 	}
 	if err := c.Admit(ctx, p); err != nil {
@@ -91,11 +91,6 @@ func (c *Client) ReadAgain(ctx context.Context, p *Portal) error {
 // readPinned starts a query on the state of the one that has called its function.
 func (c *Client) readPinned(ctx context.Context, p *Portal) error {
 	q := c.pinned
-	if t := c.tx; t != nil {
-		if err := t.checkProvisional(p.Plan); err != nil {
-			return err
-		}
-	}
 	if t := c.tx; t != nil && t.hasWorkspace() && t.spaceOf(q) == t.space {
 		if err := t.showLocal(ctx, p); err != nil {
 			return err

@@ -18,8 +18,8 @@ import (
 //
 // A workspace that is new, or has taken a newer state, gets the operations of the script as the log will
 // run them. No statement whose rows were recorded runs again, and since the transaction has the locks of
-// these rows they fit. DDL is planned again where others have changed the schema; its names keep
-// their meaning, and what it makes keeps its OIDs. At SERIALIZABLE what was read is compared, too.
+// these rows they fit. The edits of its DDL are laid over the catalog of that state (schema.go).
+// At SERIALIZABLE what was read is compared, too.
 
 // replayer makes one pass over the script.
 type replayer struct {
@@ -28,7 +28,8 @@ type replayer struct {
 	// changed since then; with 0 nothing is.
 	since      raftlog.Index
 	schema     *catalog.Catalog // as the steps so far have left it
-	replans    bool             // the transaction's DDL was planned for another one
+	rebases    bool             // the transaction's edits were made on another one
+	others     []uint32         // the objects in which that one differs
 	savepoints int              // how many of the transaction's it has set
 }
 
@@ -57,7 +58,9 @@ func (t *Transaction) replay(ctx context.Context, since raftlog.Index) (err erro
 		if r.schema, err = t.stateCatalog(); err != nil {
 			return err
 		}
-		r.replans = t.changesSchema() && t.script.Schema().Base != r.schema.Version
+		if base := t.script.Schema().Base; t.changesSchema() && base != r.schema.Version {
+			r.rebases, r.others = true, r.schema.ChangedAfter(base)
+		}
 	}
 	t.replaying = true
 	defer func() { t.replaying = false }()
@@ -77,7 +80,7 @@ func (t *Transaction) replay(ctx context.Context, since raftlog.Index) (err erro
 		} else if i == len(steps) {
 			return nil
 		}
-		st, err := r.fit(ctx, steps[i])
+		st, err := r.fit(steps[i])
 		if err != nil {
 			return err
 		}
@@ -102,28 +105,27 @@ func (r *replayer) setSavepoints(step int) error {
 }
 
 // fit returns the step for the schema that there is now.
-func (r *replayer) fit(ctx context.Context, st *script.Step) (*script.Step, error) {
+func (r *replayer) fit(st *script.Step) (*script.Step, error) {
 	switch {
 	case st.Form == script.Statement && st.Local(): // It needs nothing of the replicated schema.
 		return st, nil
-	case st.Catalog.Replicated() == r.schema, !r.replans && (r.tx.changesSchema() || r.tx.onSnapshot()):
+	case st.Catalog.Replicated() == r.schema, !r.rebases && (r.tx.changesSchema() || r.tx.onSnapshot()):
 		return st, nil
 	case st.Form != script.Statement:
 		if st = st.Carried(r.schema); st == nil {
 			return nil, errSchemaConflict()
 		}
 		return st, nil
-	case !r.replans && st.Catalog.Version == r.schema.Version:
+	case !r.rebases && st.Catalog.Version == r.schema.Version:
 		return st, nil
 	}
-	next, err := r.tx.planSame(ctx, st.Plan.AsRun(), r.schema)
-	switch {
-	case err != nil && st.Plan.Kind == plan.Schema: // others have taken the name, or what it was for
-		return nil, err
-	case err != nil, next.Kind != st.Plan.Kind, next.Modify != nil, !next.StoresAs(st.Plan):
+	next, err := st.Plan.Rebase(r.schema, r.others)
+	if errors.Is(err, catalog.ErrConflict) {
 		return nil, errSchemaConflict()
+	} else if err != nil {
+		return nil, err
 	}
-	return st.Replanned(next), nil
+	return st.Rebased(next), nil
 }
 
 // run does in the workspace what a step has done.
@@ -135,7 +137,7 @@ func (r *replayer) run(ctx context.Context, st *script.Step) error {
 		return r.operations(ctx, st, allOf(st.Shows))
 	}
 	if st.OnSnapshot != nil && t.onSnapshot() {
-		return r.operations(ctx, st, allOf(st.OnSnapshot))
+		return r.operations(ctx, st, st.EachOnSnapshot)
 	}
 	if r.since != 0 && len(st.Reads) > 0 && t.node.Store.Changed(st.Reads, r.since) {
 		if err := t.recheck(ctx, st); err != nil {
@@ -220,6 +222,8 @@ func (t *Transaction) replayError(st *script.Step, err error) error {
 	case sqlfsm.RowDiffers(err):
 		return script.ConflictError{Client: e}
 	case !ok || e.Schema != sqlfsm.RawSchema:
+	case nameIsTaken(e):
+		return errSchemaConflict()
 	case e.Code == pgerr.UniqueViolation && st.Plan.Upserts() && !st.Plan.Merges():
 		return script.Conflict(st)
 	}

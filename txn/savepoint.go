@@ -28,14 +28,13 @@ type mark struct {
 	base      *settings.State // outside of SET LOCAL
 
 	constraints constraints
-	provisional []uint32
 	readOnly    bool
 }
 
 // mark returns how far the transaction is.
 func (t *Transaction) mark() mark {
 	return mark{
-		steps: len(t.script.Steps), locks: len(t.locks.Items()), advisory: len(t.advisoryLocks), listens: len(t.listens), provisional: t.provisional,
+		steps: len(t.script.Steps), locks: len(t.locks.Items()), advisory: len(t.advisoryLocks), listens: len(t.listens),
 		sequences: t.sequences, settings: t.settings, base: t.base, constraints: t.constraints, readOnly: t.ReadOnly,
 	}
 }
@@ -144,7 +143,7 @@ func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 	if t.phase == Failed {
 		t.phase = Explicit
 	}
-	t.constraints, t.provisional, t.ReadOnly = to.constraints, to.provisional, to.readOnly
+	t.constraints, t.ReadOnly = to.constraints, to.readOnly
 	t.Use(to.settings, to.base)
 	return t.keepReads(ctx, undone)
 }

@@ -52,9 +52,6 @@ func (t *Transaction) takeState(ctx context.Context, p *Portal, stale bool) (err
 	if err := t.freshPlan(ctx, p); err != nil {
 		return err
 	}
-	if err := t.checkProvisional(p.Plan); err != nil {
-		return err
-	}
 	if err := t.showGone(ctx, p); err != nil {
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 // runWrite runs a write in the workspace as it is, and makes it a part of the transaction.
 func (t *Transaction) runWrite(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
 	switch {
-	case p.Plan.DoesNothing(): // It leaves no step, so it is never planned again.
+	case p.Plan.DoesNothing(): // It leaves no step.
 	case p.Plan.AsStatement():
 		result, err = t.runStatement(ctx, p)
 	default:
@@ -31,8 +31,10 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	} else if t.oneSnapshot() && p.Plan.Scans != nil && !p.Plan.IsLocal() && t.node.Store.Changed(p.Plan.Scans, t.space.Index) { // it has not seen all rows
 		return result, script.Conflict(nil)
 	}
-	outdated, err := t.renewRows(ctx, p)
-	if err != nil {
+	if err := t.checkCurrent(ctx, p.Plan); err != nil {
+		return result, err
+	}
+	if err := t.renewRows(ctx, p); err != nil {
 		return result, err
 	}
 	if err := t.renewSequences(ctx, p); err != nil {
@@ -46,9 +48,6 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 		return result, script.Conflict(nil)
 	} else if err != nil {
 		return result, err
-	}
-	if outdated {
-		t.noteProvisional(p.Plan)
 	}
 	if t.script.Push(st); p.Plan.Fill == nil {
 		return result, nil

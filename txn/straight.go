@@ -216,7 +216,7 @@ func (t *Transaction) answerFailed(ctx context.Context, result *raftlog.Result) 
 	return answer(writes, results, err)
 }
 
-// replanHeld plans the held writes again for the newest schema.
+// replanHeld plans the held writes again for the newest schema. They have not run, and the client has no answer yet.
 func (t *Transaction) replanHeld(ctx context.Context) error {
 	cat, err := t.newestCatalog(ctx)
 	if err != nil {
@@ -224,7 +224,11 @@ func (t *Transaction) replanHeld(ctx context.Context) error {
 	}
 	writes := t.takeHeld()
 	for _, w := range writes {
-		next, err := t.planSame(ctx, w.portal.Plan, cat)
+		own := t.oids
+		t.oids = w.portal.Plan.OIDs // The parameters of later writes may have a type that this one makes.
+		next, err := t.planAgain(ctx, w.portal.Plan, cat)
+		t.node.OIDs.Give(t.oids)
+		t.oids = own
 		if err == nil && !w.portal.Plan.SameResult(next) {
 			err = ErrPlanChanged()
 		}

@@ -61,14 +61,13 @@ type Transaction struct {
 	left  []*space      // earlier ones, which queries may still read
 	state raftlog.Index // that the script has run on last; 0 before the first workspace
 	// standing says that the node has kept its locks since before the first workspace.
-	standing    raftlog.Condition
-	reader      *sqlfsm.Reader // the one snapshot of a transaction that keeps one, unless its workspace does
-	seen        seen
-	provisional []uint32      // tables and sequences (rewrite.go)
-	awaitedRow  locks.Key     // the last row that its write has waited for: FOR KEY SHARE, or while another had only locked it
-	validating  time.Duration // All early validations have taken this long.
-	reads       heldReads
-	hot         hotRows
+	standing   raftlog.Condition
+	reader     *sqlfsm.Reader // the one snapshot of a transaction that keeps one, unless its workspace does
+	seen       seen
+	awaitedRow locks.Key     // the last row that its write has waited for: FOR KEY SHARE, or while another had only locked it
+	validating time.Duration // All early validations have taken this long.
+	reads      heldReads
+	hot        hotRows
 
 	created []plan.OnCommit // script.Created, from the begin of COMMIT on
 	sealed  sealed          // likewise

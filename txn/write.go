@@ -32,8 +32,13 @@ func (c *Client) Write(ctx context.Context, p *Portal, last bool, hold func() An
 	if err := c.followLocal(ctx, p); err != nil {
 		return result, false, err
 	}
-	if err := c.Resurvey(ctx, p); err != nil {
+	if err := c.FollowDDL(ctx, p); err != nil {
 		return result, false, err
+	}
+	if c.tx != nil || !last {
+		if err := c.numberRole(ctx, p); err != nil {
+			return result, false, err
+		}
 	}
 	if err := c.replicateFor(ctx, p); err != nil {
 		return result, false, err

@@ -21,12 +21,11 @@ type Edit struct {
 
 	changes
 	restarts []SequenceRestart
-	rewrites []Rewrite // that Operations has found
+	rewrites []Rewrite    // that Operations has found
+	names    []UniqueName // the same
 
 	onlyUsed    map[uint32]bool // relations that count as changed only because others come to refer to them
 	keepsGrants bool            // its new relations have their privileges already, and get no default ones
-	// DefaultsOf, unless nil, is the earlier catalog whose default privileges the new objects get.
-	DefaultsOf *Catalog
 
 	done *Catalog
 }

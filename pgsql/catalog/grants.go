@@ -155,7 +155,7 @@ func (e *Edit) grantDefaults(o *Object) {
 		o = &Object{Class: PgTypeOID, OID: r.RowType, Kind: acl.Type, Owner: o.Owner, Schema: o.Schema}
 	}
 	list, more := o.Kind.Default(e.base.Level, o.Owner), acl.List{}
-	for _, d := range cmp.Or(e.DefaultsOf, e.base).Defaults {
+	for _, d := range e.base.Defaults {
 		if own := d.Role == o.Owner && d.Kind == o.Kind; own && d.Schema == 0 {
 			list = d.List
 		} else if own && d.Schema == o.Schema {

@@ -62,7 +62,7 @@ func (c *Catalog) Lacks(n Need) bool { return !c.exists(n.Class, n.OID) && c.ext
 func (e *Edit) DroppedNeeds() (dropped []Need) {
 	for _, r := range e.Rewrites() {
 		switch {
-		case !r.Deletes, r.Class == PgNamespaceOID, r.Class == PgAuthIDOID, r.Class == PgDatabaseOID:
+		case !r.Deletes, r.Class == PgNamespaceOID, r.Class == PgAuthIDOID, r.Class == PgDatabaseOID, r.Class == PgDefaultACLOID, r.Class == PgEnumOID:
 		case r.Class == PgClassOID && !e.base.RelationByOID(r.OID).mayBeNeeded():
 		case r.Class == PgTypeOID && (e.base.Composite(types.OID(r.OID)) != nil || e.base.types.get(types.OID(r.OID)) != e.base.Declared(types.OID(r.OID))):
 		default:

@@ -31,6 +31,7 @@ const (
 func (e *Edit) Operations() []Op {
 	next := e.Catalog()
 	w := e.rowOperations()
+	e.noteUnlisted()
 	e.dropGathered(w)
 	e.addVersions(w, next)
 	e.addGrants(w)
@@ -74,6 +75,7 @@ func (e *Edit) rowOperations() *opWriter {
 				w.add(r.table.updateSQL(changed), append(r.pick(changed), r.key()...))
 				e.noteRewrite(&r, changed)
 				e.noteNeeds(&r, changed)
+				e.noteName(&r, &old[i])
 			}
 		}
 	}
@@ -83,6 +85,7 @@ func (e *Edit) rowOperations() *opWriter {
 			seen[id] = true
 			w.add(r.table.insertSQL(), r.values)
 			e.noteNeeds(&r, nil)
+			e.noteName(&r, nil)
 		}
 	}
 	e.addSequences(&w)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -20,22 +21,69 @@ type Rewrite struct {
 
 const pgAuthMembersOID = 1261
 
-// objectClasses are the OIDs of the catalogs that have one row for each object on which there are privileges.
-var objectClasses = map[*table]uint32{pgClass: PgClassOID, pgProc: PgProcOID, pgType: PgTypeOID, pgNamespace: PgNamespaceOID}
+// PgEnumOID is the class of a Rewrite of all labels of an enum. Its OID is that of the type.
+const PgEnumOID uint32 = 3501
 
-// noteNeeds takes down what a new or changed row refers to. Relations are left out, for they have the locks of tables.
-func (e *Edit) noteNeeds(r *row, places []int) {
-	need := func(class, oid uint32) {
-		if class != PgClassOID && (oid >= FirstUserOID || class == PgNamespaceOID) && e.base.exists(class, oid) {
-			e.rewrites = append(e.rewrites, Rewrite{Class: class, OID: oid, Needed: true})
-		}
-	}
-	if r.table == pgDepend {
-		need(oidOf(r.value("refclassid")), oidOf(r.value("refobjid")))
+// objectClasses are the OIDs of the catalogs that have one row for each object on which there are privileges, or for default ones.
+var objectClasses = map[*table]uint32{pgClass: PgClassOID, pgProc: PgProcOID, pgType: PgTypeOID, pgNamespace: PgNamespaceOID, pgDefaultACL: PgDefaultACLOID}
+
+// appendNeeds appends the objects that a row refers to in the columns at some places, or with nil in all.
+func (r *row) appendNeeds(needs []Need, places []int) []Need {
+	role := func(oid uint32) { needs = append(needs, Need{Class: PgAuthIDOID, OID: oid}) }
+	switch r.table {
+	case pgDepend:
+		return append(needs, Need{oidOf(r.value("refclassid")), oidOf(r.value("refobjid")), shortOf(r.value("refobjsubid"))})
+	case pgDescription:
+		return append(needs, Need{Class: oidOf(r.value("classoid")), OID: oidOf(r.value("objoid"))})
 	}
 	for i, column := range r.table.columns {
-		if strings.HasSuffix(column, "owner") && (places == nil || slices.Contains(places, i)) {
-			need(PgAuthIDOID, oidOf(r.values[i]))
+		switch v := r.values[i]; {
+		case v.IsNull() || places != nil && !slices.Contains(places, i):
+		case strings.HasSuffix(column, "owner"), column == "datdba", column == "defaclrole":
+			role(oidOf(v))
+		case column == "defaclnamespace":
+			needs = append(needs, Need{Class: PgNamespaceOID, OID: oidOf(v)})
+		case column == "polroles":
+			for _, oid := range numbersOf(v) {
+				role(uint32(oid))
+			}
+		case strings.HasSuffix(column, "acl"):
+			for _, item := range types.ACLOf(v) {
+				role(item.Grantee)
+			}
+		}
+	}
+	return needs
+}
+
+// noteNeeds takes down what a new or changed row refers to.
+func (e *Edit) noteNeeds(r *row, places []int) {
+	for _, n := range r.appendNeeds(nil, places) {
+		e.need(n)
+	}
+}
+
+func (e *Edit) need(n Need) {
+	if (n.OID >= FirstUserOID || n.Class == PgNamespaceOID) && e.base.exists(n.Class, n.OID) {
+		e.rewrites = append(e.rewrites, Rewrite{Class: n.Class, OID: n.OID, Needed: true})
+	}
+}
+
+// noteUnlisted takes down the new needs of relations that pg_depend lacks, such as a type in a check.
+func (e *Edit) noteUnlisted() {
+	needsIn := func(c *Catalog, oid uint32) []Need {
+		list := needList{cat: c, isLocal: func(uint32) bool { return true }}
+		if r := c.RelationByOID(oid); r != nil {
+			list.relation(r)
+		}
+		return list.sorted()
+	}
+	for _, oid := range sortedKeys(e.relations) {
+		before := needsIn(e.base, oid)
+		for _, n := range needsIn(e.Catalog(), oid) {
+			if !slices.Contains(before, n) {
+				e.need(n)
+			}
 		}
 	}
 }
@@ -46,7 +94,7 @@ func (c *Catalog) exists(class, oid uint32) bool {
 
 // Lost returns the error for a Needed object of an earlier catalog that is not in a later one, and else nil.
 func (r Rewrite) Lost(earlier, later *Catalog) error {
-	if !r.Needed || later.exists(r.Class, r.OID) {
+	if !r.Needed || r.Class == PgClassOID || later.exists(r.Class, r.OID) {
 		return nil
 	} else if r.Class == PgAuthIDOID {
 		return pgerr.New(pgerr.UndefinedObject, "role %d was concurrently dropped", r.OID)
@@ -77,13 +125,18 @@ func (e *Edit) Rewrites() []Rewrite {
 		}
 	}
 	for _, oid := range sortedKeys(e.entities) {
-		if was := e.base.Entity(oid); was != nil && e.entities[oid] == nil {
-			all = append(all, Rewrite{Class: was.Class, OID: oid, Deletes: true})
+		if was := e.base.Entity(oid); was != nil {
+			all = append(all, Rewrite{Class: was.Class, OID: oid, Deletes: e.entities[oid] == nil})
 		}
 	}
 	for _, oid := range sortedKeys(e.extensions) {
-		if e.extensions[oid] == nil {
-			all = append(all, Rewrite{Class: PgExtensionOID, OID: oid, Deletes: true})
+		if e.base.extensions[oid] != nil {
+			all = append(all, Rewrite{Class: PgExtensionOID, OID: oid, Deletes: e.extensions[oid] == nil})
+		}
+	}
+	for _, oid := range sortedKeys(e.types) {
+		if was, is := e.base.types.get(oid), e.types[oid]; was != nil && is != nil && was.Enum != is.Enum { // To rename a label is to delete one.
+			all = append(all, Rewrite{Class: PgEnumOID, OID: uint32(oid), Deletes: len(is.Enum.Values) == len(was.Enum.Values)})
 		}
 	}
 	if e.shared != nil {

@@ -150,7 +150,13 @@ func (s *Shared) NewOID() uint32 {
 	return s.nextOID - 1
 }
 
-// AddRoleWithOID adds a role under an OID that it had before, and that no role has now.
+// Reserve returns some OIDs that NewOID will not give.
+func (s *Shared) Reserve(count uint32) OIDs {
+	s.nextOID += count
+	return OIDs{Next: s.nextOID - count, End: s.nextOID}
+}
+
+// AddRoleWithOID adds a role under an OID that no role has now.
 func (s *Shared) AddRoleWithOID(r Role) {
 	s.Roles, s.nextOID = append(s.Roles, r), max(s.nextOID, r.OID+1)
 	slices.SortFunc(s.Roles, func(a, b Role) int { return cmp.Compare(a.OID, b.OID) })

@@ -231,7 +231,7 @@ func (a planner) schemaChange(c *ddl.Change) *Statement {
 func (a planner) authorizedChange(c *ddl.Change) *Statement {
 	st := &Statement{Kind: Schema, Temporary: c.Temporary}
 	st.SchemaChange = SchemaChange{NewCatalog: c.Catalog, Changes: c.Changed, Rewrites: c.Rewrites, Refiled: c.Refiled, Restarts: c.Restarts, OnCommit: c.OnCommit, change: c}
-	st.Placement, st.LocalRestarts, st.Restriction, st.targets = c.Placement, c.LocalRestarts, c.Restriction, c.Targets
+	st.Placement, st.LocalRestarts, st.Restriction, st.edit = c.Placement, c.LocalRestarts, c.Restriction, c.Edit
 	a.callsOfChange(st, c)
 	if st.Ops = c.Ops; c.Catalog == nil {
 		st.Kind, st.Clears = Write, true
@@ -243,8 +243,9 @@ func (a planner) authorizedChange(c *ddl.Change) *Statement {
 	if c.Counts {
 		st.Tag, st.TagCount = "SELECT", true
 	}
-	if c.Relies != nil {
-		c.Relies(st.rely)
+	if c.Edit != nil {
+		st.NewNames = c.Edit.NewNames()
+		c.Edit.ReliesOn(st.rely)
 	}
 	return st
 }

@@ -198,8 +198,9 @@ type SchemaChange struct {
 	Errand     *ddl.Errand       // of a statement about a subscription
 	EventTag   string            // the command tag that event triggers see; "" where it fires none
 	Events     *ddl.Events       // nil where the database has no event triggers
-	targets    []catalog.Named   // that DROP has named
-	change     *ddl.Change       // until the plan is made
+	NewNames   []catalog.UniqueName
+	edit       *catalog.Edit // that has made NewCatalog, or nil
+	change     *ddl.Change   // until the plan is made
 
 	Placement     catalog.Placement
 	LocalRestarts []catalog.SequenceRestart // the states that it gives local sequences
@@ -239,15 +240,6 @@ func Plan(stmt ast.RawStmt, sql string, opt lookup.Options) (*Statement, error) 
 		a.noteEvents(st)
 		return st
 	})
-}
-
-// Again plans DDL or TRUNCATE for a later catalog than the one that it ran in, so that it does the same to the same objects.
-func Again(ran *Statement, in *catalog.Catalog, stmt ast.RawStmt, sql string, opt lookup.Options) (*Statement, error) {
-	opt.Ran = &lookup.Ran{Then: in, Now: opt.Catalog, Targets: ran.targets}
-	if s, ok := stmt.Stmt.(*ast.CreateFunctionStmt); ok && (s.Body != nil || s.Return != nil) { // The catalog keeps the names of such a body as they are written.
-		opt.Ran = nil
-	}
-	return Plan(stmt, sql, opt)
 }
 
 // Adopt plans what gives some relations in an old snapshot the definitions that they have in the catalog of opt.

@@ -61,8 +61,7 @@ func FollowViews(cat, earlier *catalog.Catalog) (*Statement, error) {
 // FollowDefinitions plans what the local tables of a catalog need because domains and functions have changed since
 // an earlier one. It returns nil where they need nothing.
 func FollowDefinitions(cat, earlier *catalog.Catalog) (*Statement, error) {
-	then := localPlanner(earlier.With(cat.Local()))
-	return planLocal(cat, func(d *ddl.Planner) *ddl.Change { return d.FollowDefinitions(ddl.New(then.analyzer)) })
+	return planLocal(cat, func(d *ddl.Planner) *ddl.Change { return d.FollowDefinitions(earlier.With(cat.Local())) })
 }
 
 func localPlanner(cat *catalog.Catalog) planner {

@@ -16,8 +16,8 @@ import (
 // ofSchemaChange adds the locks of DDL: of the relations that it names, then of those that change with them.
 func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 	d := ddlOf(stmt)
-	if _, index := stmt.(*ast.IndexStmt); index && st.Scans != nil { // its keys are computed once, also with CONCURRENTLY
-		d.mode, d.names[0].mode = locks.Share, locks.Share
+	if _, index := stmt.(*ast.IndexStmt); index && st.Scans != nil { // It writes its keys into the rows, also with CONCURRENTLY.
+		d.mode, d.names[0].mode = locks.ShareRowExclusive, locks.ShareRowExclusive
 	}
 	all := slices.Concat(st.ReadsRelations, st.Changes)
 	if s, ok := stmt.(*ast.RenameStmt); ok && s.Object == ast.ObjectIndex {
@@ -72,8 +72,29 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 	for _, oid := range st.Changes {
 		l.ofValidatedKeys(l.cat.RelationByOID(oid), st.NewCatalog.RelationByOID(oid))
 	}
-	for i := 0; i < len(st.Rewrites) && !st.Temporary; i++ {
-		l.items = append(l.items, RewriteLock(st.Rewrites[i]))
+	for _, r := range st.Rewrites {
+		if !st.Temporary && !needsRelation(r) {
+			l.items = append(l.items, RewriteLock(r))
+		}
+	}
+	l.ofConvertedEnums(st)
+}
+
+// needsRelation tells whether the lock of a Rewrite is that of a table, as for a query.
+func needsRelation(r catalog.Rewrite) bool { return r.Needed && r.Class == catalog.PgClassOID }
+
+// ofConvertedEnums keeps others from renaming the labels of the enums in a table that is rewritten. The log converts its values once more.
+func (l *lockList) ofConvertedEnums(st *plan.Statement) {
+	for _, oid := range st.Refiled {
+		was, is := l.cat.RelationByOID(oid), st.NewCatalog.RelationByOID(oid)
+		if was == nil || is == nil {
+			continue
+		}
+		for _, c := range slices.Concat(was.Columns, is.Columns) {
+			if t := l.cat.Declared(c.Type); t != nil && t.Enum != nil {
+				l.items = append(l.items, RewriteLock(catalog.Rewrite{Class: catalog.PgEnumOID, OID: uint32(t.OID), Needed: true}))
+			}
+		}
 	}
 }
 
@@ -98,12 +119,15 @@ func (l *lockList) asNamed(st *plan.Statement, relations []uint32) []uint32 {
 	return relations
 }
 
-// ofNewNames adds the locks of the names that DDL gives to relations. They come after all others.
+// ofNewNames adds the locks of the names that DDL gives. They come after all others. A relation also gets the lock by which release 0.3 knows its name.
 func (l *lockList) ofNewNames(st *plan.Statement) {
 	for _, oid := range st.Changes {
 		if was, is := l.cat.RelationByOID(oid), st.NewCatalog.RelationByOID(oid); is != nil && !is.IsTemporary() && (was == nil || was.Name != is.Name) {
-			l.items = append(l.items, nameLock(is))
+			l.items = append(l.items, nameLock(is.SchemaName, is.Name))
 		}
+	}
+	for i := 0; i < len(st.NewNames) && !st.Temporary; i++ {
+		l.items = append(l.items, nameLock(st.NewNames[i].Index, st.NewNames[i].Key))
 	}
 }
 
@@ -306,23 +330,27 @@ func (p *Plan) Outlasts() (items []locks.Item) {
 // relationNames is the OID of pg_class_relname_nsp_index.
 const relationNames = 2663
 
-// nameLock is the lock of the key that a relation has in pg_class: who wants the same name waits.
-func nameLock(r *catalog.Relation) locks.Item {
+// nameLock is the lock of a name within a scope: who wants the same name waits.
+func nameLock(scope, name string) locks.Item {
 	h := fnv.New64a()
-	h.Write([]byte(r.SchemaName + "\x00" + r.Name))
+	h.Write([]byte(scope + "\x00" + name))
 	return locks.OnRow(relationNames, int64(h.Sum64()), locks.ForUpdate)
 }
 
 // IsNameLock tells whether a lock is such a one.
 func IsNameLock(it locks.Item) bool { return it.Key.Relation == relationNames }
 
-// NameTaken is the error of a statement that has waited for a name, given the one that it would have had without a wait.
+// NameTaken returns the error of DDL that has waited for a name, given the one that it would have had without a wait.
 // PostgreSQL has looked the name up before, and finds it in a unique index of its catalogs.
-func NameTaken(exists error) error {
-	const index = "pg_class_relname_nsp_index"
-	e := pgerr.New(pgerr.UniqueViolation, "duplicate key value violates unique constraint \"%s\"", index).
-		WithDetail("Another transaction was first: %s.", pgerr.From(exists).Message)
-	e.Schema, e.Table, e.Constraint = "pg_catalog", "pg_class", index
+func (p *Plan) NameTaken(err error) error {
+	exists := []string{pgerr.DuplicateTable, pgerr.DuplicateObject, pgerr.DuplicateFunction, pgerr.DuplicateSchema}
+	if err == nil || len(p.NewNames) == 0 || !slices.Contains(exists, pgerr.Code(err)) {
+		return err
+	}
+	name := p.NewNames[0]
+	e := pgerr.New(pgerr.UniqueViolation, "duplicate key value violates unique constraint \"%s\"", name.Index).
+		WithDetail("Another transaction was first: %s.", pgerr.From(err).Message)
+	e.Schema, e.Table, e.Constraint = "pg_catalog", name.Table, name.Index
 	return e
 }
 

@@ -66,8 +66,8 @@ type Circumstances struct {
 	// Families, unless nil, is the earlier catalog whose children and partitions it goes over. Such a plan is for
 	// one run of its statement.
 	Families *catalog.Catalog
-	// Ran, unless nil, is the plan by which this DDL has run in its block (plan.Again).
-	Ran *Plan
+	// RoleOID is plan.Options.RoleOID.
+	RoleOID uint32
 	// Gone is plan.Options.Gone. A plan with any is for one run, too.
 	Gone []uint32
 	// Replica, unless nil, takes the place of the statement: the plan is that of plan.Replicate.
@@ -102,11 +102,7 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 	if st.Kind != plan.Copy && st.Columns != nil {
 		p.Show(st.Columns)
 	}
-	for _, d := range st.Depends {
-		if !catalog.IsLocalVersion(d.Version) {
-			p.Used = append(p.Used, raftlog.Dependency{Relation: d.Relation, Version: raftlog.SchemaVersion(d.Version)})
-		}
-	}
+	p.Used = dependencies(st)
 	for _, oid := range slices.Concat(st.ReadsRelations, st.DrawsFrom, []uint32{st.Target}) {
 		r := cat.RelationByOID(oid)
 		p.NamesLocal, p.readsSystem = p.NamesLocal || r.IsLocal(), p.readsSystem || r != nil && r.System && !r.OfLargeObjects()
@@ -130,6 +126,16 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 		}
 	}
 	return p
+}
+
+// dependencies returns Plan.Used of a statement.
+func dependencies(st *plan.Statement) (used []raftlog.Dependency) {
+	for _, d := range st.Depends {
+		if !catalog.IsLocalVersion(d.Version) {
+			used = append(used, raftlog.Dependency{Relation: d.Relation, Version: raftlog.SchemaVersion(d.Version)})
+		}
+	}
+	return used
 }
 
 // UsesSchema tells whether the plan relies on more than its role's privileges.
@@ -310,6 +316,23 @@ func (p *Plan) Keep(cat *catalog.Catalog) *Plan {
 	return &next
 }
 
+// Rebase is plan.Statement.Rebase. The statement has locked the relations that it uses, so only a fault lets others drop these, or alter the ones that it empties.
+func (p *Plan) Rebase(cat *catalog.Catalog, others []uint32) (*Plan, error) {
+	for _, oid := range p.ReadsRelations {
+		was, is := p.Catalog.RelationByOID(oid), cat.RelationByOID(oid)
+		if Lockable(was) && (is == nil || p.Kind != plan.Schema && p.Fill == nil && !(SameRows(was, is) && slices.Equal(was.StoredTables(), is.StoredTables()))) {
+			return nil, catalog.ErrConflict
+		}
+	}
+	st, err := p.Statement.Rebase(cat, others)
+	if err != nil {
+		return nil, err
+	}
+	next := *p
+	next.Statement, next.Used, next.Version, next.Catalog = st, dependencies(st), cat.Version, cat.With(p.Catalog.Local())
+	return &next, nil
+}
+
 // Without describes the result of a query without its last n columns.
 func (p *Plan) Without(n int) *Plan {
 	if n == 0 {
@@ -330,7 +353,7 @@ func (p *Plan) WithoutKeys() *Plan {
 // Replanning returns the circumstances for another plan of the statement. Once a statement is under way it keeps the
 // children and partitions that it has found, as in PostgreSQL.
 func (p *Plan) Replanning(cat *catalog.Catalog) Circumstances {
-	under := Circumstances{Catalog: cat, Literals: p.Literals, ByExecutor: p.ByExecutor, Families: p.Families, Gone: p.Gone, Replica: p.Replica, Ran: p.Ran}
+	under := Circumstances{Catalog: cat, Literals: p.Literals, ByExecutor: p.ByExecutor, Families: p.Families, Gone: p.Gone, Replica: p.Replica, RoleOID: p.RoleOID}
 	if p.ForPart > 0 && p.Families == nil {
 		under.Families = p.Catalog
 	}

@@ -51,6 +51,11 @@ func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) (named 
 	for _, oid := range slices.Concat(st.ReadsRelations, others) { // in the order in which the statement names them, and a view before its tables
 		add(oid, max(modes[oid], locks.AccessShare))
 	}
+	for _, r := range st.Rewrites {
+		if needsRelation(r) {
+			l.add(r.OID, locks.AccessShare)
+		}
+	}
 	if st.Kind == plan.Schema {
 		l.ofNewNames(st)
 	}

@@ -204,3 +204,8 @@ func (p *Plan) DefinesTemporary() bool {
 		return p.Catalog.IsTemporary(oid) || p.NewCatalog.IsTemporary(oid)
 	})
 }
+
+// DoesNothing tells whether DDL skips all its objects.
+func (p *Plan) DoesNothing() bool {
+	return p.Kind == plan.Schema && len(p.Ops) == 0 && p.Fill == nil && !p.IsLocal()
+}

@@ -50,9 +50,10 @@ type Step struct {
 
 	// OnSnapshot, of a Check without operations, does in the transaction's snapshot what others have done since. The log
 	// and all newer states have no need of that. Either it takes out the rows Removes, which are not what they were, or it
-	// gives a table the newest rows.
+	// switches foreign keys off and empties the tables that get NewestRows.
 	OnSnapshot []raftlog.Operation
 	Removes    []locks.Item // InOrder
+	NewestRows *Spilled
 
 	// Inherits, of a Check without operations, gives a row the values that the next step has found in it; or nil.
 	Inherits *Inheritance
@@ -125,17 +126,22 @@ func (st *Step) size() int64 {
 	return size + types.Footprint(st.Notified)
 }
 
-// Replanned returns a step in the form Statement as another plan of its statement has it.
-func (st *Step) Replanned(next *plans.Plan) *Step {
+// Rebased returns a step in the form Statement with the result of plans.Plan.Rebase.
+func (st *Step) Rebased(next *plans.Plan) *Step {
 	now := *st
-	now.Plan, now.Catalog = next, next.Catalog
-	now.Operations = st.Ahead.Rest(next.Statement, plans.AppendOperations(nil, next.Statement, st.Params, st.Number))
-	if next.Kind == plan.Write && len(now.Operations) == len(st.Operations) {
-		for i := range now.Operations {
-			now.Operations[i].Expect = st.Operations[i].Expect
-		}
+	if now.Plan, now.Catalog = next, next.Catalog; next.Kind == plan.Schema {
+		now.Operations = st.Ahead.Rest(next.Statement, plans.AppendOperations(nil, next.Statement, st.Params, st.Number))
 	}
 	return &now
+}
+
+// EachOnSnapshot is Each for OnSnapshot and NewestRows.
+func (st *Step) EachOnSnapshot(take func(*raftlog.Operation) error) error {
+	err := (&Step{Operations: st.OnSnapshot}).Each(take)
+	if err != nil || st.NewestRows == nil {
+		return err
+	}
+	return (&Step{Spilled: *st.NewestRows, Operations: []raftlog.Operation{{Kind: raftlog.OpCheck}}}).Each(take)
 }
 
 // used are its Tables, and those that its queries in the file read.

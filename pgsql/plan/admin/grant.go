@@ -140,14 +140,13 @@ func (p Planner) object(kind ast.ObjectType, names []string) *catalog.Object {
 func (g granting) onAllIn(schema uint32) {
 	g.names.Require(acl.Usage, catalog.PgNamespaceOID, schema)
 	g.names.UseWholeSchema()
-	found := g.names.Naming()
 	for _, r := range g.names.Catalog.Relations() {
-		if was := found.RelationByOID(r.OID); was != nil && was.Schema == schema && r.Object().Kind == grantable[g.s.Object].kind && r.Index == nil && r.Kind != catalog.KindComposite {
+		if r.Schema == schema && r.Object().Kind == grantable[g.s.Object].kind && r.Index == nil && r.Kind != catalog.KindComposite {
 			g.onRelation(r)
 		}
 	}
 	for _, f := range g.names.Catalog.Functions() {
-		if f.SchemaOID == schema && found.Function(uint32(f.OID)) != nil && (g.s.Object == ast.ObjectRoutine || f.Word() == grantable[g.s.Object].word) {
+		if f.SchemaOID == schema && (g.s.Object == ast.ObjectRoutine || f.Word() == grantable[g.s.Object].word) {
 			g.on(g.names.Catalog.Object(catalog.PgProcOID, uint32(f.OID)), g.rights)
 		}
 	}

@@ -55,15 +55,6 @@ func (p Planner) owners(specs []ast.RoleSpec, verb, of string) (all []uint32) {
 	return all
 }
 
-// holdings returns what a role owns or has privileges on, but for objects that it has got after the statement ran.
-func (p Planner) holdings(role uint32) []catalog.Holding {
-	found := map[uint32]bool{}
-	for _, h := range p.names.Naming().Holdings(role) {
-		found[h.OID] = true
-	}
-	return slices.DeleteFunc(p.names.Catalog.Holdings(role), func(h catalog.Holding) bool { return !found[h.OID] })
-}
-
 // ReassignOwned plans REASSIGN OWNED.
 func (p Planner) ReassignOwned(s *ast.ReassignOwnedStmt) *ddl.Change {
 	to := p.names.RoleOf(s.NewRole).OID
@@ -72,7 +63,7 @@ func (p Planner) ReassignOwned(s *ast.ReassignOwnedStmt) *ddl.Change {
 	}
 	for _, role := range p.owners(s.Roles, "reassign", "ownership of objects") {
 		p.giveLargeObjects(fmt.Sprint("lomowner = ", role), to)
-		for _, h := range p.holdings(role) {
+		for _, h := range p.names.Catalog.Holdings(role) {
 			switch {
 			case !h.Owns:
 			case h.Class == catalog.PgDatabaseOID:
@@ -101,7 +92,7 @@ func (p Planner) ReassignOwned(s *ast.ReassignOwnedStmt) *ddl.Change {
 func (p Planner) DropOwned(s *ast.DropOwnedStmt) *ddl.Change {
 	var owned []*catalog.Object
 	for _, role := range p.owners(s.Roles, "drop", "objects") {
-		for _, h := range p.holdings(role) {
+		for _, h := range p.names.Catalog.Holdings(role) {
 			if h.Owns && h.Kind != acl.Database && h.Kind != acl.Tablespace && h.Class != catalog.PgSubscriptionOID {
 				owned = append(owned, h.Object)
 			} else if !h.Owns && p.names.Catalog.ActsAs(p.names.Role().OID, h.Owner) {

@@ -45,7 +45,10 @@ func (p Planner) checkRoleName(name string) {
 // CreateRole plans CREATE ROLE, USER and GROUP.
 func (p Planner) CreateRole(s *ast.CreateRoleStmt) *ddl.Change {
 	shared, options := p.ddl.Edit.Shared(), p.options(s.Options)
-	r := &catalog.Role{OID: shared.NewOID(), Name: s.Name, Inherit: true, CanLogin: s.Kind == "USER", ConnectionLimit: -1}
+	r := &catalog.Role{OID: p.names.Options.RoleOID, Name: s.Name, Inherit: true, CanLogin: s.Kind == "USER", ConnectionLimit: -1}
+	if r.OID == 0 || shared.RoleByOID(r.OID) != nil {
+		r.OID = shared.NewOID()
+	}
 	switch p.setAttributes(r, s.Options); {
 	case p.hasRoleRules():
 		p.checkCreator(r)
@@ -57,7 +60,7 @@ func (p Planner) CreateRole(s *ast.CreateRoleStmt) *ddl.Change {
 	}
 	p.manage(r, "must be superuser to create superusers", "permission denied to create role")
 	p.checkRoleName(s.Name)
-	shared.Roles = append(shared.Roles, *r)
+	shared.AddRoleWithOID(*r)
 	for _, group := range p.roles(options["addroleto"]) {
 		p.addMember(group, r, p.names.Role().OID, false)
 	}
@@ -209,7 +212,7 @@ func (p Planner) DropRole(s *ast.DropRoleStmt) *ddl.Change {
 		if spec.Kind != ast.RoleNamed {
 			p.failf(-1, pgerr.InvalidParameterValue, "cannot use special role specifier in DROP ROLE")
 		}
-		if s.MissingOk && (p.names.Catalog.Role(spec.Name) == nil || p.names.Naming().Role(spec.Name) == nil) {
+		if s.MissingOk && p.names.Catalog.Role(spec.Name) == nil {
 			p.skip("role \"%s\"", spec.Name)
 			continue
 		}

@@ -18,16 +18,15 @@ type Change struct {
 	Ops       []emit.Op
 	Changed   []uint32 // relations and schemas
 	Rewrites  []catalog.Rewrite
-	Targets   []catalog.Named // that DROP has named
-	Refiled   []uint32        // tables that PostgreSQL would rewrite
-	Restarts  []uint32        // sequences that it gives a position
-	OnCommit  *OnCommit       // of a temporary table that is created
-	Temporary bool            // nothing but temporary relations changes
-	Fill      *Fill           // puts the rows of a query into a table, after Ops; or nil
-	Counts    bool            // the client is told how many
-	Scans     []Scan          // give the rows of the operations that store some
-	Role      uint32          // that the functions of Fill run as, 0 for the client's
-	Relies    func(func(relation uint32, version uint64))
+	Refiled   []uint32      // tables that PostgreSQL would rewrite
+	Restarts  []uint32      // sequences that it gives a position
+	OnCommit  *OnCommit     // of a temporary table that is created
+	Temporary bool          // nothing but temporary relations changes
+	Fill      *Fill         // puts the rows of a query into a table, after Ops; or nil
+	Counts    bool          // the client is told how many
+	Scans     []Scan        // give the rows of the operations that store some
+	Role      uint32        // that the functions of Fill run as, 0 for the client's
+	Edit      *catalog.Edit // that has made Catalog, or nil
 
 	Placement     catalog.Placement
 	LocalRestarts []catalog.SequenceRestart // the states that it gives local sequences
@@ -50,7 +49,7 @@ func (d *Planner) Finish() *Change {
 	if x := d.scripted(); x != nil {
 		d.Edit.AdoptNew(x.OID)
 	}
-	c := &Change{planner: d, Catalog: d.Edit.Catalog(), OnCommit: d.onCommit, Relies: d.Edit.ReliesOn, Scans: d.scans}
+	c := &Change{planner: d, Catalog: d.Edit.Catalog(), OnCommit: d.onCommit, Edit: d.Edit, Scans: d.scans}
 	d.checkNames(c.Catalog, d.Edit.Changed())
 	if c.Placement, c.Catalog = d.Edit.Place(d.names.Temporary, d.namesLocal()); c.Placement == catalog.InSession {
 		c.LocalRestarts = d.Edit.Restarts()
@@ -60,9 +59,7 @@ func (d *Planner) Finish() *Change {
 	} else {
 		// The catalog's rows first: the default of a new column may draw from a
 		// sequence that is made here.
-		for _, op := range d.Edit.Operations() {
-			c.Ops = append(c.Ops, emit.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets})
-		}
+		c.Ops = d.catalogOps()
 		if c.Rewrites = d.Edit.Rewrites(); d.restricted != nil {
 			d.Restrict(d.restricted, d.Edit.DroppedNeeds()...)
 		}
@@ -75,6 +72,14 @@ func (d *Planner) Finish() *Change {
 	c.Changed, c.Refiled = d.Edit.Changed(), d.refiled
 	d.checkRowTypes(c.Catalog, retyped)
 	return c
+}
+
+// catalogOps ends the edit, and returns the operations that write its rows.
+func (d *Planner) catalogOps() (ops []emit.Op) {
+	for _, op := range d.Edit.Operations() {
+		ops = append(ops, emit.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets, OfEdit: true})
+	}
+	return ops
 }
 
 // Nothing is the plan of a statement that has nothing to do (IF EXISTS).

@@ -430,8 +430,7 @@ func (t *newTable) like(l *ast.TableLike) {
 	} else {
 		t.names.Require(acl.Select, catalog.PgClassOID, from.OID)
 	}
-	from = cmp.Or(t.names.Naming().RelationByOID(from.OID), from) // Its lock does not keep others from adding an index.
-	has := func(o ast.LikeOptions) bool {                         // a foreign table stores nothing
+	has := func(o ast.LikeOptions) bool { // a foreign table stores nothing
 		return l.Options&o != 0 && (t.r.Foreign == nil || o&(ast.LikeStorage|ast.LikeCompression|ast.LikeIdentity|ast.LikeIndexes) == 0)
 	}
 	for _, c := range from.LiveColumns() {

@@ -205,8 +205,6 @@ func (d *Planner) viewText(sel *ast.SelectStmt) (string, []catalog.ViewDependenc
 		direct[r.OID] = true
 		if rv.Schema == "" && r.Schema != catalog.PgCatalogOID {
 			splices = append(splices, deparse.Splice{At: rv.Pos(), End: rv.Pos(), Text: catalog.QuoteIdent(r.SchemaName) + "."})
-		} else if was := d.names.Naming().RelationByOID(r.OID); was != nil && was.SchemaName != r.SchemaName {
-			splices = append(splices, deparse.Splice{At: rv.Pos(), End: deparse.NameEnd(d.names.SQL, rv.Pos()), Text: catalog.QualifiedName(r.SchemaName, r.Name)})
 		}
 	}
 	for _, t := range deparse.QueryTypes(sel) {

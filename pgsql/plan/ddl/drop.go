@@ -31,22 +31,12 @@ func (d *Planner) Drop(s *ast.DropStmt) *Change {
 		d.failf(-1, pgerr.FeatureNotSupported, "DROP INDEX CONCURRENTLY does not support CASCADE")
 	}
 	drop := newDropper(d, s.Behavior)
-	if ran := d.names.Options.Ran; ran != nil {
-		drop.targetAgain(ran.Targets)
-	} else {
-		drop.targetAll(s)
-	}
+	drop.targetAll(s)
 	if len(drop.roots) == 0 {
 		return d.Nothing()
 	}
-	var dropped []catalog.Named
-	for _, r := range drop.roots {
-		dropped = append(dropped, catalog.Named{Class: r.address().Class, OID: r.address().OID})
-	}
 	drop.run()
-	c := d.Finish()
-	c.Targets = dropped
-	return c
+	return d.Finish()
 }
 
 // dropper drops objects with what depends on them.
@@ -102,20 +92,6 @@ func (d *dropper) targetAll(s *ast.DropStmt) {
 			d.targetEntity(s, nil, &s.Functions[i])
 		} else {
 			d.targetFunction(s, &s.Functions[i])
-		}
-	}
-}
-
-// targetAgain takes the objects that the statement has dropped when it ran, as far as they are still there.
-func (d *dropper) targetAgain(dropped []catalog.Named) {
-	cat := d.names.Catalog
-	for _, o := range dropped {
-		if r := cat.RelationByOID(o.OID); r != nil {
-			d.roots = append(d.roots, root{name: d.describe(r), relation: r, index: r.Index})
-		} else if x := cat.ExtensionByOID(o.OID); x != nil {
-			d.roots = append(d.roots, root{name: "extension " + x.Name, extension: x})
-		} else if !cat.Lacks(catalog.Need{Class: o.Class, OID: o.OID}) {
-			d.roots = append(d.roots, d.rootOf(o))
 		}
 	}
 }

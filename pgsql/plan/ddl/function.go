@@ -208,7 +208,7 @@ func (d *Planner) findFunction(object ast.ObjectType, o *ast.ObjectWithArgs, mis
 			continue
 		}
 		args := d.storedArgs(s.OID, rv.Name, o.Args, args)
-		for _, f := range d.names.FunctionsIn(s, rv.Name) {
+		for _, f := range d.names.Catalog.FunctionsNamed(s.OID, rv.Name) {
 			if o.Unspecified && (object == ast.ObjectRoutine || f.Word() == word) || !o.Unspecified && (slices.Equal(f.ArgTypes, args) || object != ast.ObjectFunction && d.sameWithOuts(f, o)) {
 				found = append(found, f)
 			}

@@ -1,7 +1,6 @@
 package ddl
 
 import (
-	"reflect"
 	"slices"
 
 	"polyreme/pgsql/catalog"
@@ -129,19 +128,9 @@ func (d *Planner) FollowDrops(gone []catalog.Need) *Change {
 
 // FollowDefinitions plans new definitions for the local tables and indexes that have the checks of a domain, or the body of a function, in
 // them as an earlier catalog had it. It returns nil where nothing changes.
-func (d *Planner) FollowDefinitions(earlier *Planner) *Change {
+func (d *Planner) FollowDefinitions(earlier *catalog.Catalog) *Change {
 	for _, r := range d.names.Catalog.Local().Relations() {
-		if !r.Stored() {
-			continue
-		}
-		if d.tableSQL(r, r.Physical) != earlier.tableSQL(r, r.Physical) {
-			d.add(d.defineOp(d.Edit.Relation(r.OID), r.Physical))
-		}
-		for _, i := range r.Indexes {
-			if i.Physical != "" && !i.Computed && !d.indexOnClient(r, i) && !earlier.indexOnClient(r, i) && !reflect.DeepEqual(d.indexOps(r, i), earlier.indexOps(r, i)) {
-				d.ops = slices.Concat(d.ops, d.dropIndexOps(i), d.indexOps(d.Edit.Relation(r.OID), i))
-			}
-		}
+		d.followDefinition(r.OID, earlier, d.names.Catalog)
 	}
 	return d.finishFollowing()
 }

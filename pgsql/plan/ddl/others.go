@@ -43,7 +43,6 @@ func (d *Planner) ViewOf(query string) (_ *catalog.View, _ *tree.Query, err erro
 	defer lookup.Recover(&err)
 	opt := d.names.Options
 	opt.Defines = true
-	opt.Ran = nil // The text has the current name of its table.
 	own := New(analyze.New("CREATE VIEW v AS "+query, opt, analyze.Statement))
 	stmts, err := parse.Parse(own.names.SQL)
 	d.names.Check(-1, err)

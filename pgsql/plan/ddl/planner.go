@@ -40,7 +40,7 @@ type Planner struct {
 func New(a *analyze.Analyzer) *Planner {
 	a.Names().Options.ChangesSchema = true
 	d := &Planner{analyzer: a, names: a.Names(), Edit: a.Names().Catalog.Edit()}
-	d.names.Edit, d.Edit.DefaultsOf = d.Edit, d.names.Naming()
+	d.names.Edit = d.Edit
 	if oids := d.names.Options.OIDs; oids != nil {
 		d.Edit.Take(oids)
 	}

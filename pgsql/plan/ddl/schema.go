@@ -26,7 +26,7 @@ func (d *Planner) schemaFor(name, object string, pos int) *catalog.Schema {
 			if d.names.IsOwnTemporary(n) {
 				return d.temporarySchema()
 			}
-			if s := d.schemaMeant(n); s != nil {
+			if s := d.Edit.Schema(n); s != nil {
 				d.checkWritable(s, object, pos)
 				return s
 			}
@@ -36,20 +36,12 @@ func (d *Planner) schemaFor(name, object string, pos int) *catalog.Schema {
 	if d.names.IsOwnTemporary(name) {
 		return d.temporarySchema()
 	}
-	s := d.schemaMeant(name)
+	s := d.Edit.Schema(name)
 	if s == nil {
 		d.failf(pos, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", name)
 	}
 	d.checkWritable(s, object, pos)
 	return s
-}
-
-// schemaMeant returns the schema that a name of the statement means, or nil. The statement itself may have made that schema.
-func (d *Planner) schemaMeant(name string) *catalog.Schema {
-	if s := d.Edit.Schema(name); d.names.Options.Ran == nil || s != d.names.Catalog.Schema(name) {
-		return s
-	}
-	return d.names.Schema(name)
 }
 
 func (d *Planner) checkWritable(s *catalog.Schema, object string, pos int) {

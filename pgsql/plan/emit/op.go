@@ -29,6 +29,7 @@ type Op struct {
 	Step    Step
 	SQL     string
 	Verb    int           // place in SQL behind the word INSERT or UPDATE, if it is one of them
+	OfEdit  bool          // it writes rows of a catalog.Edit
 	Counts  bool          // its changed rows count into the tag
 	Upserts bool          // it is an INSERT with ON CONFLICT
 	Queries bool          // of a change of the schema: the size of its table does not bound its work

@@ -109,3 +109,13 @@ func (l *Names) CastEnv(from, to types.OID) *types.Env {
 	}
 	return l.Env
 }
+
+// DeclaredNamed returns the type that a schema declares under a name, which may be qualified, or nil.
+func (l *Names) DeclaredNamed(names []string) *catalog.Type {
+	if names = l.namesInBody(catalog.PgTypeOID, names); len(names) == 1 {
+		return l.Catalog.ResolveType(l.Options.SearchPath, names[0])
+	} else if schema := l.Schema(names[0]); schema != nil && len(names) == 2 {
+		return l.Catalog.Type(schema.OID, names[1])
+	}
+	return nil
+}

@@ -161,7 +161,7 @@ func (l *Names) functionsNamed(names []string, pos int) []*builtin.Function {
 		l.Failf(pos, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", schema)
 	}
 	l.enterSchema(schema, pos)
-	n.newest = n.newestFunction(l.Naming())
+	n.newest = n.newestFunction(l.Catalog)
 	l.Found.Used = append(l.Found.Used, n)
 	if n.newest == 0 {
 		return system
@@ -178,7 +178,7 @@ func (l *Names) functionsNamed(names []string, pos int) []*builtin.Function {
 			continue
 		}
 		if s := l.Schema(schema); s != nil {
-			for _, f := range l.FunctionsIn(s, name) {
+			for _, f := range l.Catalog.FunctionsNamed(s.OID, name) {
 				found = append(found, asCalled(f))
 			}
 		}

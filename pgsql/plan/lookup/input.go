@@ -70,10 +70,6 @@ func (l *Names) regInPath(oid types.OID, name string) (int64, error) {
 		}
 		if r := l.made(rv); r != nil && (len(parts) < 3 || len(parts) == 3 && parts[0] == l.Catalog.Current().Name) {
 			return int64(r.OID), nil
-		} else if l.Naming() != l.Catalog {
-			if r := l.lookUp(rv); r != nil {
-				return int64(r.OID), nil
-			}
 		}
 	}
 	names := catalog.Functions{Current: func() *catalog.Catalog { return l.Catalog }}

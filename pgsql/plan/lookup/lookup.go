@@ -96,12 +96,17 @@ func (n *UsedName) Find(cat *catalog.Catalog) *catalog.Relation {
 	return cat.Relation(s.OID, n.name)
 }
 
+// Schema returns the schema that a name means, or nil.
+func (l *Names) Schema(name string) *catalog.Schema {
+	return l.Catalog.SchemaNamed(l.Options.SearchPath, name)
+}
+
 // lookUp returns the relation of that name, or nil.
 func (l *Names) lookUp(rv *ast.RangeVar) *catalog.Relation {
 	n := UsedName{path: l.Options.SearchPath}
 	n.schema, n.name = l.inBody(catalog.PgClassOID, rv.Schema, rv.Name)
 	l.enterSchema(rv.Schema, rv.Pos())
-	r := meant(l, n.Find, func(r *catalog.Relation) *catalog.Relation { return l.Catalog.RelationByOID(r.OID) })
+	r := n.Find(l.Catalog)
 	if r != nil {
 		n.OID = r.OID
 		l.Found.Used = append(l.Found.Used, n)
@@ -148,8 +153,8 @@ type Options struct {
 	Named func(*catalog.Relation)
 	// Families, unless nil, is the catalog that says which children and partitions a table has.
 	Families *catalog.Catalog
-	// Ran is nil unless the statement is DDL that has run already.
-	Ran *Ran
+	// RoleOID, unless it is 0, has been reserved for the role that the statement creates.
+	RoleOID uint32
 	// Gone are the tables of which searches see more rows than they have: those in catalog.GonePhysical.
 	Gone []uint32
 

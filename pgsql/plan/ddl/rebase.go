@@ -1,0 +1,182 @@
+package ddl
+
+import (
+	"reflect"
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/deparse"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/types"
+)
+
+// A change on a newer catalog
+//
+// DDL is planned once. When others change the schema before its transaction ends, its edit is laid over their catalog (catalog.Edit.Rebase), and
+// its operations on tables stay as they are. Two things are derived from other objects, and so have to follow both sides: the texts of
+// views have the names of schemas, and SQLite's definitions have the bodies of functions and the checks of domains.
+
+// Rebase returns the edit and the operations of a change for the planner's catalog. others are the objects that other transactions have changed.
+func (d *Planner) Rebase(edit *catalog.Edit, ops []emit.Op, others []uint32) (_ *catalog.Edit, _ []emit.Op, err error) {
+	if d.Edit, err = edit.Rebase(d.names.Catalog); err != nil {
+		return nil, nil, err
+	}
+	d.names.Edit = d.Edit
+	stores := slices.DeleteFunc(slices.Clone(ops), isCatalogOp)
+	var tables []uint32 // These may have got a definition by the operations.
+	for _, oid := range edit.Changed() {
+		if len(stores) == 0 || edit.OnlyUses(oid) {
+			continue
+		} else if !fits(stores, edit.Base().Replicated().RelationByOID(oid), d.names.Catalog.RelationByOID(oid)) {
+			return nil, nil, catalog.ErrConflict
+		}
+		tables = append(tables, oid)
+	}
+	d.followSchemaNames(edit.Catalog())
+	if !d.followInlined(edit.Catalog(), tables, others) {
+		return nil, nil, catalog.ErrConflict
+	}
+	ops = slices.Insert(stores, slices.IndexFunc(ops, isCatalogOp), d.catalogOps()...)
+	return d.Edit, append(ops, d.ops...), d.Edit.CheckBeside(others)
+}
+
+func isCatalogOp(op emit.Op) bool { return op.OfEdit }
+
+// fits tells whether operations that were made for one definition of a table are right for another. Others may only have added indexes, and
+// only to a table that is not emptied or made anew.
+func fits(ops []emit.Op, was, is *catalog.Relation) bool {
+	if was == is || was == nil || !was.Stored() {
+		return true
+	}
+	stored := func(a, b *catalog.Column) bool {
+		return a.Physical == b.Physical && a.Type == b.Type && a.Collation == b.Collation
+	}
+	gone := func(i *catalog.Index) bool { return is.IndexByOID(i.OID) == nil }
+	replaces := func(op emit.Op) bool {
+		return op.Step == emit.DropTables || op.Step == emit.ClearTables || op.Step == emit.DropColumns
+	}
+	return slices.EqualFunc(was.Columns, is.Columns, stored) && was.RowID == is.RowID && was.Versioned == is.Versioned &&
+		slices.Equal(was.HiddenColumns(), is.HiddenColumns()) && !slices.ContainsFunc(was.Indexes, gone) &&
+		(len(was.Indexes) == len(is.Indexes) || !slices.ContainsFunc(ops, replaces))
+}
+
+// followSchemaNames has the views of each side use the names that the other side has given to schemas. ran is the catalog that the change had made.
+func (d *Planner) followSchemaNames(ran *catalog.Catalog) {
+	newer, merged := d.names.Catalog, d.Edit.Draft()
+	views := d.Edit.Changed()
+	for _, oid := range d.Edit.Changed() {
+		for _, view := range newer.ViewsOver(oid) {
+			views = append(views, view.OID)
+		}
+	}
+	slices.Sort(views)
+	for _, oid := range slices.Compact(views) {
+		r, source := merged.RelationByOID(oid), ran
+		if r == nil || r.View == nil {
+			continue
+		} else if theirs := newer.RelationByOID(oid); theirs != nil && theirs.View != nil && theirs.View.SQL == r.View.SQL {
+			source = newer
+		}
+		if text := d.withSchemaNames(r.View, source, merged); text != r.View.SQL {
+			d.Edit.Relation(oid).View.SQL = text
+		}
+	}
+}
+
+// withSchemaNames turns the text that a view has in one catalog into that for another, in which schemas may have other names.
+func (d *Planner) withSchemaNames(view *catalog.View, from, to *catalog.Catalog) string {
+	renamed := map[string]string{}
+	for _, dep := range view.Depends {
+		if r := from.RelationByOID(dep.Relation); r != nil {
+			if s := to.SchemaByOID(r.Schema); s != nil && s.Name != r.SchemaName {
+				renamed[r.SchemaName] = s.Name
+			}
+		}
+	}
+	if len(renamed) == 0 {
+		return view.SQL
+	}
+	text := d.in(from).withoutSchemasInColumns(view.SQL)
+	stmts, err := parse.Parse(text)
+	d.names.Check(-1, err)
+	var splices []deparse.Splice
+	for _, rv := range deparse.QueryRelations(stmts[0].Stmt) {
+		if name := renamed[rv.Schema]; name != "" {
+			splices = append(splices, deparse.Splice{At: rv.Pos(), End: deparse.NameEnd(text, rv.Pos()), Text: catalog.QualifiedName(name, rv.Name)})
+		}
+	}
+	return deparse.ApplySplices(text, 0, len(text), splices)
+}
+
+// followInlined defines the tables of each side anew if they have a function or a domain in them that the other side has changed.
+func (d *Planner) followInlined(ran *catalog.Catalog, own, others []uint32) (complete bool) {
+	newer, merged := d.names.Catalog, d.Edit.Draft()
+	inlined := func(oid uint32) bool { // A new one is in no definition of the other side.
+		has := func(c *catalog.Catalog) bool { return c.Function(oid) != nil || c.Domain(types.OID(oid)) != nil }
+		return has(ran) && has(newer)
+	}
+	byOthers, byChange := slices.ContainsFunc(others, inlined), slices.ContainsFunc(d.Edit.Changed(), inlined)
+	for _, oid := range own {
+		if (byOthers || slices.Contains(others, oid)) && !d.followDefinition(oid, ran, merged) {
+			return false
+		}
+	}
+	for _, oid := range others {
+		if byChange && !d.followDefinition(oid, newer, merged) {
+			return false
+		}
+	}
+	return true
+}
+
+// definition is what SQLite is told about a table.
+type definition struct {
+	table emit.Op
+	// indexes has those whose keys SQLite computes.
+	indexes map[uint32][]emit.Op
+}
+
+// in returns a planner like this one for another catalog.
+func (d *Planner) in(cat *catalog.Catalog) *Planner {
+	options := d.names.Options
+	options.Catalog = cat
+	return New(analyze.New("", options, analyze.CatalogText))
+}
+
+func (d *Planner) definitionOf(r *catalog.Relation) definition {
+	def := definition{d.defineOp(r, r.Physical), map[uint32][]emit.Op{}}
+	for _, i := range r.Indexes {
+		if i.Physical != "" && !i.Computed && !d.indexOnClient(r, i) {
+			def.indexes[i.OID] = d.indexOps(r, i)
+		}
+	}
+	return def
+}
+
+// followDefinition gives a table and its indexes, which were defined under one catalog, the definitions of another. complete is false
+// if one of these indexes has come to call a function that SQLite cannot compute.
+func (d *Planner) followDefinition(table uint32, from, to *catalog.Catalog) (complete bool) {
+	old, r := from.RelationByOID(table), to.RelationByOID(table)
+	if old == nil || r == nil || !r.Stored() {
+		return true
+	}
+	was, is, before := d.in(from).definitionOf(old), d.in(to).definitionOf(r), len(d.ops)
+	if complete = true; was.table.SQL != is.table.SQL {
+		d.add(is.table)
+	}
+	for _, i := range r.Indexes {
+		switch then, now := was.indexes[i.OID], is.indexes[i.OID]; {
+		case then == nil || reflect.DeepEqual(then, now):
+		case now == nil:
+			complete = false
+		default:
+			d.ops = slices.Concat(d.ops, d.dropIndexOps(i), now)
+		}
+	}
+	if len(d.ops) > before {
+		d.Edit.Relation(table)
+	}
+	return complete
+}

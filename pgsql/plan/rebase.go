@@ -1,0 +1,40 @@
+package plan
+
+import (
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/lookup"
+)
+
+// Rebase returns a statement that has run, for the catalog that others have made since. It looks up no name and checks no privilege again.
+// others are the objects that they have changed. The error is catalog.ErrConflict if the two do not go together.
+func (st *Statement) Rebase(newer *catalog.Catalog, others []uint32) (_ *Statement, err error) {
+	defer lookup.Recover(&err)
+	next := *st
+	next.Depends = nil
+	for _, d := range st.Depends {
+		if s := newer.SchemaByOID(d.Relation); s != nil {
+			next.rely(s.OID, s.Version)
+		} else if version := newer.VersionOf(d.Relation); version != 0 { // What the statement has only used may be gone by now.
+			next.rely(d.Relation, version)
+		}
+	}
+	if st.edit == nil {
+		return &next, nil
+	}
+	a := newPlanner("", lookup.Options{Catalog: newer, SearchPath: st.path}, analyze.CatalogText)
+	if next.edit, next.Ops, err = ddl.New(a.analyzer).Rebase(st.edit, st.Ops, others); err != nil {
+		return nil, err
+	}
+	onTables := func(op emit.Op) bool { return !op.OfEdit }
+	if place := slices.IndexFunc(st.Ops, onTables); st.Volatile && st.Refiled != nil && slices.IndexFunc(next.Ops, onTables) != place {
+		return nil, catalog.ErrConflict // Random values depend on the place of their operation.
+	}
+	next.NewCatalog, next.Changes = next.edit.Catalog().With(st.NewCatalog.Local()), next.edit.Changed()
+	next.edit.ReliesOn(next.rely)
+	return &next, nil
+}

@@ -1,0 +1,137 @@
+package txn
+
+import (
+	"context"
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/settings"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/replay"
+	"polyreme/txn/plans"
+)
+
+// The schema of a transaction with DDL
+//
+// DDL is planned once, for the newest catalog and under its locks. From then on it is an edit of the catalog. Each later statement sees
+// the newest catalog with these edits laid over it, and COMMIT logs their rows (plan.Statement.Rebase, docs/decisions/0142).
+
+// FollowDDL comes before a statement that may write. It has the portal planned for all DDL that was acknowledged before, if the statement
+// or its transaction has DDL. All other statements learn of that from their locks, or from a name that they do not find (LookUp).
+func (c *Client) FollowDDL(ctx context.Context, p *Portal) error {
+	if err := c.followBefore(ctx, p); err != nil {
+		return err
+	}
+	if p.newest || p.Plan.Kind != plan.Schema || c.tx != nil && c.tx.Failed() {
+		return nil
+	}
+	p.newest = true
+	if needsLog := !p.Plan.IsLocal() && !p.Plan.DoesNothing(); needsLog || c.settings.ReadConsistency == settings.Linearizable {
+		if err := c.reach(ctx, raftlog.OnlySchema); err != nil {
+			return err
+		}
+	}
+	cat, err := c.Catalog(ctx)
+	if err != nil {
+		return err
+	}
+	return c.refit(ctx, p, cat)
+}
+
+// followBefore comes before each statement of a transaction with DDL. One that cannot follow the DDL of others would keep their old roles
+// and privileges, so after a change of these only the first superuser may go on.
+func (c *Client) followBefore(ctx context.Context, p *Portal) error {
+	t := c.tx
+	if c.Shares() || !t.inWorkspace() || t.Failed() || p.Plan.ForPart > 0 || p.Plan.ControlsTransaction() {
+		return nil
+	}
+	if err := c.reach(ctx, raftlog.OnlySchema); err != nil {
+		return err
+	}
+	newest, err := c.node.Catalogs.Newest(ctx)
+	if err != nil || t.script.Schema().Base == newest.Version {
+		return err
+	}
+	if err := t.followOthers(ctx); err != nil {
+		return err
+	}
+	exempt := c.settings.Identity().Current == catalog.BootstrapUserOID && !p.Plan.AsksAuthority()
+	if newest.VersionOf(catalog.AuthorityRelation) > t.script.Schema().Base && !exempt {
+		return errSchemaConflict()
+	}
+	return c.refit(ctx, p, c.withLocal(t.schema()))
+}
+
+// followOthers lays the DDL of the transaction over the newest catalog of this node. At SERIALIZABLE only COMMIT does that.
+func (t *Transaction) followOthers(ctx context.Context) error {
+	newest := t.node.Store.SchemaVersion()
+	if t.script.Schema().Base == uint64(newest) || t.comparesReads() {
+		return nil
+	}
+	if err := t.Flush(ctx); err != nil || t.hasWorkspace() && t.space.Schema == newest {
+		return err
+	}
+	if t.hasWorkspace() { // The statement may be that of a function, within another.
+		if err := t.keepSequences(); err != nil {
+			return err
+		}
+	}
+	if t.repeatableRead() {
+		return t.followOnSnapshot(ctx)
+	}
+	return t.rebase(ctx)
+}
+
+// checkCurrent refuses DDL that had to be planned for the schema of a snapshot, if others have changed one of its objects since. Its locks came too late for these changes.
+func (t *Transaction) checkCurrent(ctx context.Context, p *plans.Plan) error {
+	if !t.oneSnapshot() || p.Kind != plan.Schema || p.IsLocal() {
+		return nil
+	}
+	newest, err := t.node.Catalogs.Newest(ctx)
+	if err != nil {
+		return err
+	}
+	planned := p.Version
+	if t.changesSchema() {
+		planned = t.script.Schema().Base
+	}
+	if slices.ContainsFunc(p.Changes, func(oid uint32) bool { return oid >= catalog.FirstUserOID && newest.VersionOf(oid) > planned }) {
+		return errSchemaConflict()
+	}
+	return nil
+}
+
+// numberRole gives CREATE ROLE an OID that no other transaction can take before this one commits. Roles belong to all databases, so the reserve of
+// this database does not serve. Each reservation of a client is twice as large as its last.
+func (c *Client) numberRole(ctx context.Context, p *Portal) error {
+	if _, creates := p.Plan.Raw.Stmt.(*ast.CreateRoleStmt); !creates {
+		return nil
+	}
+	for attempt := 0; c.roleOIDs.Next == c.roleOIDs.End; attempt++ {
+		cat, err := c.newestCatalog(ctx)
+		if err != nil {
+			return err
+		}
+		edit := cat.Edit()
+		reserved := edit.Shared().Reserve(max(c.rolesMade, 1))
+		switch result, err := c.propose(ctx, replay.Change(edit)); {
+		case err != nil:
+			return err
+		case result.Status == raftlog.Applied:
+			c.roleOIDs = reserved
+		case result.Status != raftlog.SchemaChanged && result.Status != raftlog.ResultLost:
+			return result.Unexpected()
+		case attempt == replansMax:
+			return errSchemaUnstable()
+		}
+	}
+	numbered := *p.Plan
+	numbered.RoleOID, c.roleOIDs.Next, c.rolesMade = c.roleOIDs.Next, c.roleOIDs.Next+1, c.rolesMade+1
+	next, err := c.planAgain(ctx, &numbered, numbered.Catalog)
+	if err != nil {
+		return err
+	}
+	return p.Renew(next)
+}
