@@ -6,6 +6,8 @@ import (
 	"math"
 	"testing"
 
+	"github.com/jackc/pgx/v5/pgconn"
+
 	"polyreme/integration/harness"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
