@@ -6,7 +6,7 @@ import (
 )
 
 // Version is the release.
-const Version = "0.3.1"
+const Version = "0.4.0"
 
 // commit is set by make build, and by git archive (see .gitattributes). Go's own record of it is
 // missing in a worktree and in an archive.

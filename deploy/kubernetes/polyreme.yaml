@@ -117,7 +117,7 @@ spec:
               app.kubernetes.io/instance: "polyreme"
       containers:
         - name: polyreme
-          image: "polyreme:0.3.1"
+          image: "polyreme:0.4.0"
           args:
             - start
             - --data=/data/node
