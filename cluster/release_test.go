@@ -19,7 +19,7 @@ func TestGreetingRefusesRelease(t *testing.T) {
 		name       string
 		inForce    raftlog.Version
 		olderCalls bool
-	}{{"during the upgrade", 6, true}, {"the older calls", 7, true}, {"the newer calls", 7, false}} {
+	}{{"during the upgrade", 7, true}, {"the older calls", 8, true}, {"the newer calls", 8, false}} {
 		t.Run(c.name, func(t *testing.T) {
 			node := func(id string, r release, log *bytes.Buffer) *peers {
 				p := newPeers(id, "", id+":1", nil)
@@ -27,7 +27,7 @@ func TestGreetingRefusesRelease(t *testing.T) {
 				return p
 			}
 			var olderLog, newerLog bytes.Buffer
-			caller, called := node("old", release{"0.2.0", "abc", 6, 6}, &olderLog), node("new", release{"0.3.0", "def", 7, c.inForce}, &newerLog)
+			caller, called := node("old", release{"0.3.0", "abc", 7, 7}, &olderLog), node("new", release{"0.4.0", "def", 8, c.inForce}, &newerLog)
 			if !c.olderCalls {
 				caller, called = called, caller
 			}
@@ -41,7 +41,7 @@ func TestGreetingRefusesRelease(t *testing.T) {
 				}()
 				return here, nil
 			}
-			refused := c.inForce > 6
+			refused := c.inForce > 7
 			for range 2 {
 				_, _, err := caller.dialAt(t.Context(), "there:1", called.id, kindCalls)
 				for _, err := range []error{err, <-answered} {
@@ -50,7 +50,7 @@ func TestGreetingRefusesRelease(t *testing.T) {
 					}
 				}
 			}
-			const why = "node old runs release 0.2.0 (commit abc, format 6), but the cluster has format 7: start it with release 0.3.0 (commit def, format 7)"
+			const why = "node old runs release 0.3.0 (commit abc, format 7), but the cluster has format 8: start it with release 0.4.0 (commit def, format 8)"
 			for message, log := range map[string]string{messageRefused: olderLog.String(), messageRefusing: newerLog.String()} {
 				if refused && (strings.Count(log, message) != 1 || !strings.Contains(log, why)) || !refused && log != "" {
 					t.Errorf("the log is %q", log)
