@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"polyreme/archive"
@@ -35,6 +36,7 @@ func TestArchiveMergesItsLog(t *testing.T) {
 		}
 		a.run("postgres", "ALTER SYSTEM SET polyreme.archive_verify_interval = 0")
 		time.Sleep(time.Minute)
+		synctest.Wait()
 		merged := a.merged()
 		if log := a.objects("log"); len(merged) < 3 || len(log) > len(merged)+45 {
 			a.t.Fatalf("the log has %d segments, of which %d are merged", len(log), len(merged))
