@@ -92,7 +92,7 @@ func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.It
 	if err := c.lockBehindSnapshot(ctx, p.Plan, items); err != nil {
 		return err
 	}
-	if !c.Shares() && c.tx.inWorkspace() && (p.Plan.AsStatement() || c.waits != waits) {
+	if c.ranDDL() && (p.Plan.AsStatement() || c.waits != waits) {
 		if err := c.tx.followOthers(ctx); err != nil {
 			return err
 		}

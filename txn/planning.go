@@ -39,6 +39,9 @@ func (c *Client) Catalog(ctx context.Context) (*catalog.Catalog, error) {
 // transaction has not changed the schema.
 func (c *Client) Shares() bool { return c.tx == nil || c.tx.schema() == nil }
 
+// ranDDL tells whether the client's transaction has changed the schema by DDL that is not just held.
+func (c *Client) ranDDL() bool { return !c.Shares() && c.tx.inWorkspace() }
+
 // Meaning tells what names and constants mean now. A prepared statement keeps the
 // settings that its constants were read under, as in PostgreSQL.
 func (c *Client) Meaning(literals *settings.State) plans.Meaning {
@@ -211,6 +214,26 @@ func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*ca
 		return err
 	}
 	return look(newer)
+}
+
+// followOthers lays the DDL of the transaction over the newest catalog of this node. At SERIALIZABLE only COMMIT does that.
+func (t *Transaction) followOthers(ctx context.Context) error {
+	newest := t.node.Store.SchemaVersion()
+	if t.script.Schema().Base == uint64(newest) || t.comparesReads() {
+		return nil
+	}
+	if err := t.Flush(ctx); err != nil || t.hasWorkspace() && t.space.Schema == newest {
+		return err
+	}
+	if t.hasWorkspace() { // The statement may be that of a function, within another.
+		if err := t.keepSequences(); err != nil {
+			return err
+		}
+	}
+	if t.repeatableRead() {
+		return t.followOnSnapshot(ctx)
+	}
+	return t.rebase(ctx)
 }
 
 // refit is Refresh within LookUp.

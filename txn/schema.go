@@ -44,7 +44,7 @@ func (c *Client) FollowDDL(ctx context.Context, p *Portal) error {
 // and privileges, so after a change of these only the first superuser may go on.
 func (c *Client) followBefore(ctx context.Context, p *Portal) error {
 	t := c.tx
-	if c.Shares() || !t.inWorkspace() || t.Failed() || p.Plan.ForPart > 0 || p.Plan.ControlsTransaction() {
+	if !c.ranDDL() || t.Failed() || p.Plan.ForPart > 0 || p.Plan.ControlsTransaction() {
 		return nil
 	}
 	if err := c.reach(ctx, raftlog.OnlySchema); err != nil {
@@ -62,26 +62,6 @@ func (c *Client) followBefore(ctx context.Context, p *Portal) error {
 		return errSchemaConflict()
 	}
 	return c.refit(ctx, p, c.withLocal(t.schema()))
-}
-
-// followOthers lays the DDL of the transaction over the newest catalog of this node. At SERIALIZABLE only COMMIT does that.
-func (t *Transaction) followOthers(ctx context.Context) error {
-	newest := t.node.Store.SchemaVersion()
-	if t.script.Schema().Base == uint64(newest) || t.comparesReads() {
-		return nil
-	}
-	if err := t.Flush(ctx); err != nil || t.hasWorkspace() && t.space.Schema == newest {
-		return err
-	}
-	if t.hasWorkspace() { // The statement may be that of a function, within another.
-		if err := t.keepSequences(); err != nil {
-			return err
-		}
-	}
-	if t.repeatableRead() {
-		return t.followOnSnapshot(ctx)
-	}
-	return t.rebase(ctx)
 }
 
 // checkCurrent refuses DDL that had to be planned for the schema of a snapshot, if others have changed one of its objects since. Its locks came too late for these changes.
