@@ -106,11 +106,17 @@ func (t *Transaction) rollBackSequences(to ownSequences) error {
 	return nil
 }
 
-// sequencesTakenBy returns the sequences that DDL makes the transaction's own. Others go on drawing from one that the DDL only refers to, as a new
-// default or GRANT does.
+// sequencesTakenBy returns the sequences that DDL makes the transaction's own. One that only gets another name or owner, or that the DDL only
+// refers to, goes on giving its values through the log.
 func (t *Transaction) sequencesTakenBy(p *plans.Plan) []uint32 {
 	return slices.DeleteFunc(p.Sequences(), func(oid uint32) bool {
-		return plans.Lockable(p.Catalog.RelationByOID(oid)) && !t.script.Made[oid] && !t.locks.BarsWriters(oid)
+		was := p.Catalog.RelationByOID(oid)
+		if !plans.Lockable(was) || t.script.Made[oid] || slices.Contains(p.Restarts, oid) {
+			return false
+		}
+		is := *p.NewCatalog.Sequence(oid)
+		is.OwnedBy, is.OwnedColumn = was.Sequence.OwnedBy, was.Sequence.OwnedColumn
+		return is == *was.Sequence
 	})
 }
 
