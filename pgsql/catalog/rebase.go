@@ -54,7 +54,8 @@ func (e *Edit) Rebase(newer *Catalog) (*Edit, error) {
 	lost := func(r Rewrite) bool {
 		return r.Needed && !newer.exists(r.Class, r.OID) && e.base.Replicated().exists(r.Class, r.OID)
 	}
-	if newer.Level != e.base.Level || slices.ContainsFunc(e.rewrites, lost) {
+	unaware := func(oid uint32) bool { return e.reshapesUnseen(newer, oid) }
+	if newer.Level != e.base.Level || slices.ContainsFunc(e.rewrites, lost) || slices.ContainsFunc(sortedKeys(e.relations), unaware) {
 		return nil, ErrConflict
 	}
 	n, m := newer.Edit(), new(merger)
@@ -73,6 +74,36 @@ func (e *Edit) Rebase(newer *Catalog) (*Edit, error) {
 	}
 	n.nameSchemas()
 	return n, nil
+}
+
+// reshapesUnseen tells whether one side has given a relation another name or other columns, while the other side has built on the old ones.
+func (e *Edit) reshapesUnseen(newer *Catalog, oid uint32) bool {
+	old := e.base.Replicated()
+	was, theirs := old.RelationByOID(oid), newer.RelationByOID(oid)
+	if was == nil || was == theirs {
+		return false
+	}
+	reshaped := func(r *Relation) bool {
+		return r == nil || r.Name != was.Name || r.Schema != was.Schema ||
+			!slices.EqualFunc(r.Columns, was.Columns, func(a, b *Column) bool { return a.Name == b.Name && a.Type == b.Type && a.Collation == b.Collation })
+	}
+	if reshaped(theirs) {
+		return true
+	}
+	known := old.builtOn(was)
+	return reshaped(e.relations[oid]) && slices.ContainsFunc(newer.builtOn(theirs), func(part uint32) bool { return !slices.Contains(known, part) })
+}
+
+// builtOn returns the OIDs of what uses the columns of a relation.
+func (c *Catalog) builtOn(r *Relation) []uint32 {
+	oids := slices.Concat(c.viewsOver.get(r.OID), c.referencing.get(r.OID), c.children.get(r.OID))
+	for _, i := range r.Indexes {
+		oids = append(oids, i.OID)
+	}
+	for _, k := range r.Constraints {
+		oids = append(oids, k.OID)
+	}
+	return oids
 }
 
 // mergeObjects returns the changes of one kind of object for a newer catalog. merge has to return a copy.
@@ -214,23 +245,26 @@ func mergeConfig(m *merger, was, mine, theirs []string) []string {
 	return mergeList(m, was, mine, theirs, func(set string) string { return strings.SplitN(set, "=", 2)[0] }, lastWins)
 }
 
-// CheckBeside fails if the Edit takes the name of one of some other objects, or drops something that these need. Operations must have been called.
+// CheckBeside fails if the Edit gives a name that one of some other objects has, or drops something that these need. Operations must have been called.
 func (e *Edit) CheckBeside(others []uint32) error {
 	next, changed := e.Catalog(), e.Changed()
-	w, needs := rowWriter{level: next.Level}, needList{cat: e.base, isLocal: func(uint32) bool { return false }}
+	_, own := e.rows()
+	w, needs := rowWriter{level: next.Level, rows: own}, needList{cat: e.base, isLocal: func(uint32) bool { return false }}
 	for _, oid := range others {
-		if _, own := slices.BinarySearch(changed, oid); !own {
+		if _, isOwn := slices.BinarySearch(changed, oid); !isOwn {
 			w.object(e.base, oid)
-			if r := e.base.RelationByOID(oid); r != nil {
-				needs.relation(r)
-			}
+		}
+		if r := next.RelationByOID(oid); r != nil {
+			needs.relation(r)
 		}
 	}
+	given := map[UniqueName]bool{}
 	for i := range w.rows {
-		if name, named := next.uniqueName(&w.rows[i]); named && slices.Contains(e.names, name) {
+		name, named := next.uniqueName(&w.rows[i])
+		if named && given[name] {
 			return ErrConflict
 		}
-		needs.needs = w.rows[i].appendNeeds(needs.needs, nil)
+		given[name], needs.needs = true, w.rows[i].appendNeeds(needs.needs, nil)
 	}
 	dropped := func(n Need) bool { return e.base.has(n) && !next.has(n) }
 	holds := func(r Rewrite) bool { return r.Class == PgAuthIDOID && r.Deletes && next.Holdings(r.OID) != nil }

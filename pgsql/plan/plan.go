@@ -200,6 +200,8 @@ type SchemaChange struct {
 	Events     *ddl.Events       // nil where the database has no event triggers
 	NewNames   []catalog.UniqueName
 	edit       *catalog.Edit // that has made NewCatalog, or nil
+	asRun      *Statement    // that Rebase has made it of, or nil
+	others     []uint32      // the objects that others have changed since asRun
 	change     *ddl.Change   // until the plan is made
 
 	Placement     catalog.Placement

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/catalog"
@@ -14,8 +15,11 @@ import (
 // others are the objects that they have changed. The error is catalog.ErrConflict if the two do not go together.
 func (st *Statement) Rebase(newer *catalog.Catalog, others []uint32) (_ *Statement, err error) {
 	defer lookup.Recover(&err)
+	// What an earlier call has added for the objects of others is under no lock, so each call begins with the statement as it ran.
+	others = slices.Compact(slices.Sorted(slices.Values(slices.Concat(st.others, others))))
+	st = cmp.Or(st.asRun, st)
 	next := *st
-	next.Depends = nil
+	next.Depends, next.asRun, next.others = nil, st, others
 	for _, d := range st.Depends {
 		if s := newer.SchemaByOID(d.Relation); s != nil {
 			next.rely(s.OID, s.Version)

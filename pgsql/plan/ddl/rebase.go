@@ -44,20 +44,17 @@ func (d *Planner) Rebase(edit *catalog.Edit, ops []emit.Op, others []uint32) (_ 
 
 func isCatalogOp(op emit.Op) bool { return op.OfEdit }
 
-// fits tells whether operations that were made for one definition of a table are right for another. Others may only have added indexes, and
+// fits tells whether operations that were made for one definition of a table are right for another with the same columns. Others may only have added indexes, and
 // only to a table that is not emptied or made anew.
 func fits(ops []emit.Op, was, is *catalog.Relation) bool {
 	if was == is || was == nil || !was.Stored() {
 		return true
 	}
-	stored := func(a, b *catalog.Column) bool {
-		return a.Physical == b.Physical && a.Type == b.Type && a.Collation == b.Collation
-	}
 	gone := func(i *catalog.Index) bool { return is.IndexByOID(i.OID) == nil }
 	replaces := func(op emit.Op) bool {
-		return op.Step == emit.DropTables || op.Step == emit.ClearTables || op.Step == emit.DropColumns
+		return op.Step == emit.DropTables || op.Step == emit.ClearTables
 	}
-	return slices.EqualFunc(was.Columns, is.Columns, stored) && was.RowID == is.RowID && was.Versioned == is.Versioned &&
+	return was.RowID == is.RowID && was.Versioned == is.Versioned &&
 		slices.Equal(was.HiddenColumns(), is.HiddenColumns()) && !slices.ContainsFunc(was.Indexes, gone) &&
 		(len(was.Indexes) == len(is.Indexes) || !slices.ContainsFunc(ops, replaces))
 }
