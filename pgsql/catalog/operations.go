@@ -64,7 +64,7 @@ func (e *Edit) rowOperations() *opWriter {
 		}
 	}
 	for i, r := range before {
-		if !kept[i] {
+		if i == index[r.identity()] && !kept[i] { // Of a fact that is there twice, the last stands for both.
 			w.add(r.table.deleteSQL(), r.key())
 			e.noteRewrite(&r, nil)
 		}
