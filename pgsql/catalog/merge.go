@@ -81,6 +81,6 @@ func sameRows[T any](c *Catalog, write func(*rowWriter, *T)) func(a, b *T) bool 
 		first, second := rowWriter{level: c.Level}, rowWriter{level: c.Level}
 		write(&first, a)
 		write(&second, b)
-		return slices.EqualFunc(first.rows, second.rows, func(x, y row) bool { return x.table == y.table && x.changed(&y) == nil })
+		return slices.EqualFunc(first.rows, second.rows, func(x, y row) bool { return x.table.name == y.table.name && x.changed(&y) == nil })
 	}
 }

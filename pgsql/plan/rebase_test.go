@@ -56,6 +56,8 @@ func TestRebaseFindsContradictions(t *testing.T) {
 		{"GRANT ann TO bob", "GRANT bob TO ann", true},
 		{"ALTER ROLE ann LOGIN", "ALTER ROLE bob LOGIN", false},
 		{"ALTER ROLE ann RENAME TO cy", "ALTER ROLE bob RENAME TO cy", true},
+		{"CREATE EXTENSION citext", "CREATE EXTENSION hstore", false},
+		{"CREATE EXTENSION citext", "CREATE TYPE citext AS ENUM ()", true},
 		{"CREATE ROLE cy", "CREATE ROLE di", true}, // They have the same OID.
 	} {
 		for _, order := range [][2]string{{k.a, k.b}, {k.b, k.a}} {

@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
 )
 
@@ -138,18 +139,19 @@ type definition struct {
 // in returns a planner like this one for another catalog.
 func (d *Planner) in(cat *catalog.Catalog) *Planner {
 	options := d.names.Options
-	options.Catalog = cat
+	options.Catalog, options.SkipBodies = cat, true // A quoted body may name what only another search path finds.
 	return New(analyze.New("", options, analyze.CatalogText))
 }
 
-func (d *Planner) definitionOf(r *catalog.Relation) definition {
-	def := definition{d.defineOp(r, r.Physical), map[uint32][]emit.Op{}}
+func (d *Planner) definitionOf(r *catalog.Relation) (def definition, err error) {
+	defer lookup.Recover(&err)
+	def = definition{d.defineOp(r, r.Physical), map[uint32][]emit.Op{}}
 	for _, i := range r.Indexes {
 		if i.Physical != "" && !i.Computed && !d.indexOnClient(r, i) {
 			def.indexes[i.OID] = d.indexOps(r, i)
 		}
 	}
-	return def
+	return def, nil
 }
 
 // followDefinition gives a table and its indexes, which were defined under one catalog, the definitions of another. complete is false
@@ -159,7 +161,13 @@ func (d *Planner) followDefinition(table uint32, from, to *catalog.Catalog) (com
 	if old == nil || r == nil || !r.Stored() {
 		return true
 	}
-	was, is, before := d.in(from).definitionOf(old), d.in(to).definitionOf(r), len(d.ops)
+	was, err := d.in(from).definitionOf(old)
+	if err != nil { // No DDL could have defined the table anew before, either.
+		return true
+	}
+	is, err := d.in(to).definitionOf(r)
+	d.names.Check(-1, err)
+	before := len(d.ops)
 	if complete = true; was.table.SQL != is.table.SQL {
 		d.add(is.table)
 	}
