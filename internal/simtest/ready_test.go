@@ -88,18 +88,18 @@ func TestReadyAfterUpgrade(t *testing.T) {
 		defer c.close()
 		last := c.members[nodes-1]
 		for _, m := range c.members {
-			m.knows = raftlog.Newest - 1
+			m.knows = raftlog.LastReleased
 		}
 		c.startVoters()
 		for _, m := range c.members {
 			c.crash(m)
-			m.knows = 0
+			m.knows = raftlog.LastReleased + 1
 			c.start(m)
 			if got := c.status(m, "/readyz?sync"); got != http.StatusOK {
 				t.Errorf("%s answers %d", m.name, got)
 			}
 		}
-		if got := last.run.Store().Version(); got != raftlog.Newest {
+		if got := last.run.Store().Version(); got != last.knows {
 			t.Errorf("the last node is ready with format %d", got)
 		}
 	})

@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"polyreme/node"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 )
@@ -93,14 +95,12 @@ func TestUpgrade(t *testing.T) {
 			t.Errorf("the replicas are equal: %v, %v", equal, err)
 		}
 		late := &member{name: "late", dir: filepath.Join(dir, "late"), knows: raftlog.LastReleased}
-		c.start(late)
-		select {
-		case err := <-late.run.Failed():
-			t.Log(err)
-		case <-time.After(time.Minute):
+		if run, err := node.Open(c.config(late)); err == nil {
+			run.Abort()
 			t.Error("a node of the older release joins")
+		} else if !strings.Contains(err.Error(), fmt.Sprint("the cluster has format ", next)) {
+			t.Errorf("a node of the older release is refused with %v", err)
 		}
-		late.run.Abort()
 		c.close()
 		if _, err := sqlfsm.Open(sqlfsm.Config{Dir: members[0].dir, Knows: raftlog.LastReleased}); !errors.Is(err, sqlfsm.ErrNewerFormat) {
 			t.Errorf("the older release opens %s: %v", filepath.Base(members[0].dir), err)
