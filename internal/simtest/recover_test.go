@@ -64,13 +64,20 @@ func TestLostMajority(t *testing.T) {
 		c.crash(behind)
 		c.survey(behind, "The cluster has a leader")
 
-		// The survivor hears of the write, and of nothing after it: the leader sends it one append at a time,
-		// so none may be on its way when the answers stop.
-		synctest.Wait()
-		c.net.CutOneWay(ahead.name, leader.name)
-		clients[1].must("INSERT INTO t VALUES (2)")
-		time.Sleep(time.Millisecond)
+		// The survivor gets the write, which finds its majority only after the survivor has crashed.
+		clients[1].must("BEGIN; INSERT INTO t VALUES (2)") // Without a lease, the statement itself needs a majority.
+		for _, m := range c.members[3:] {
+			c.net.CutOneWay(m.name, leader.name)
+		}
+		commit := clients[1].Exec(t.Context(), "COMMIT")
+		time.Sleep(50 * time.Millisecond)
 		c.crash(ahead)
+		for _, m := range c.members[3:] {
+			c.net.JoinOneWay(m.name, leader.name)
+		}
+		if err := commit.Close(); err != nil {
+			t.Fatal(err)
+		}
 		lost := sqltest.Run(clients[0].PgConn, "INSERT INTO t VALUES (3) RETURNING pg_current_xact_id()")
 		c.crash(leader)
 		c.crash(c.members[3])
