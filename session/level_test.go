@@ -153,15 +153,16 @@ func TestRaiseKeepsWhatIsThere(t *testing.T) {
 // A table that was defined at level 15 must not arrive in a file of level 18 without its constraints.
 func TestDefinitionAcrossARaise(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		// The table that is planned again gets another OID than its block saw, so the comparison at COMMIT would not find it.
-		c := sqltest.StartWith(t, 2, sqltest.Options{Unchecked: true})
+		c := sqltest.Start(t, 2)
 		a, b, unused := c.Nodes[0].Connect(), c.Nodes[1].Connect(), c.Nodes[1].Connect()
+		const define = "BEGIN; CREATE TABLE u (n int NOT NULL)"
 		sqltest.Expect(t, b, "BEGIN; CREATE TABLE t (n int NOT NULL); INSERT INTO t VALUES (1); TABLE t", "1")
-		sqltest.Expect(t, unused, "BEGIN; CREATE TABLE u (n int NOT NULL)", "")
+		sqltest.Expect(t, unused, define, "")
 		sqltest.Expect(t, a, sqltest.RaiseLevel, "")
 		sqltest.Expect(t, a, showLevel, "18")
 		sqltest.Expect(t, b, "COMMIT", "ERROR 40001")
-		sqltest.Expect(t, unused, "COMMIT", "") // it is planned again
+		sqltest.Expect(t, unused, "COMMIT", "ERROR 40001")
+		sqltest.Expect(t, unused, define+"; COMMIT", "")
 		sqltest.Expect(t, a, notNullNames, "u_n_not_null")
 	})
 }

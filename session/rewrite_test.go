@@ -6,23 +6,27 @@ import (
 	"polyreme/internal/sqltest"
 )
 
-// A block fails rather than commit other values than its DDL has shown. PostgreSQL commits the values shown.
+// A block commits the values that its DDL has shown.
 func TestDDLCommitsNoOtherValues(t *testing.T) {
 	t.Parallel()
 	node := sqltest.Start(t, 1).Nodes[0]
 	block, other := node.Connect(), node.Connect()
 	const replace = "CREATE OR REPLACE FUNCTION f() RETURNS int IMMUTABLE LANGUAGE "
-	for _, k := range []struct{ first, others, then string }{
-		{"BEGIN; ALTER TABLE t ADD m int DEFAULT f()", replace + "sql AS 'SELECT 2'", "COMMIT"},
-		{"BEGIN; ALTER TABLE t ALTER n TYPE bigint USING n + f()", replace + "plpgsql AS 'BEGIN RETURN 2; END'", "COMMIT"},
-		{"BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO t VALUES (2)", "INSERT INTO t VALUES (3)", "ALTER TABLE t ADD m serial; INSERT INTO t VALUES (4)"},
-		{"BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO t VALUES (2)", "INSERT INTO t VALUES (3)", "ALTER TABLE t ADD m uuid DEFAULT gen_random_uuid(); TABLE t"},
+	for _, k := range []struct{ first, others, then, sum string }{
+		{"BEGIN; ALTER TABLE t ADD m int DEFAULT f()", replace + "sql AS 'SELECT 2'", "UPDATE t SET n = m", "1"},
+		{"BEGIN; ALTER TABLE t ALTER n TYPE bigint USING n + f()", replace + "plpgsql AS 'BEGIN RETURN 2; END'", "TABLE t", "2"},
+		{"BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO t VALUES (2)", "INSERT INTO t VALUES (3)", "ALTER TABLE t ADD m serial; INSERT INTO t VALUES (4); UPDATE t SET n = m", "10"},
+		{"BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO t VALUES (2)", "INSERT INTO t VALUES (3)", "ALTER TABLE t ADD m uuid DEFAULT gen_random_uuid()", "6"},
 	} {
 		must(t, other, "DROP TABLE IF EXISTS t; CREATE TABLE t AS SELECT 1 AS n;"+replace+"sql AS 'SELECT 1'")
 		must(t, block, k.first)
 		must(t, other, k.others)
-		sqltest.Expect(t, block, k.then, "ERROR 40001")
-		must(t, block, "ROLLBACK")
+		must(t, block, k.then)
+		const rows = "SELECT t FROM t ORDER BY n"
+		shown := sqltest.Run(block, rows)
+		must(t, block, "COMMIT")
+		sqltest.Expect(t, other, rows, shown)
+		sqltest.Expect(t, other, "SELECT sum(n) FROM t", k.sum)
 	}
 }
 
