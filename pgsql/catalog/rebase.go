@@ -87,11 +87,12 @@ func (e *Edit) reshapesUnseen(newer *Catalog, oid uint32) bool {
 		return r == nil || r.Name != was.Name || r.Schema != was.Schema ||
 			!slices.EqualFunc(r.Columns, was.Columns, func(a, b *Column) bool { return a.Name == b.Name && a.Type == b.Type && a.Collation == b.Collation })
 	}
-	if reshaped(theirs) {
-		return true
+	known, mine := old.builtOn(was), e.relations[oid]
+	builds := func(c *Catalog, r *Relation) bool {
+		return reshaped(r) || slices.ContainsFunc(c.builtOn(r), func(part uint32) bool { return !slices.Contains(known, part) })
 	}
-	known := old.builtOn(was)
-	return reshaped(e.relations[oid]) && slices.ContainsFunc(newer.builtOn(theirs), func(part uint32) bool { return !slices.Contains(known, part) })
+	// ALTER INDEX builds nothing, and does not lock its table.
+	return reshaped(theirs) && builds(e.Catalog().Replicated(), mine) || reshaped(mine) && builds(newer, theirs)
 }
 
 // builtOn returns the OIDs of what uses the columns of a relation.

@@ -46,6 +46,7 @@ func TestRebaseFindsContradictions(t *testing.T) {
 		{"CREATE TABLE c (s text CHECK (s::kind = 'x'))", "DROP TYPE kind", true},
 		{"CREATE TABLE room.c ()", "DROP SCHEMA room", true},
 		{"CREATE TABLE room.c ()", "ALTER SCHEMA room RENAME TO hall", false},
+		{"ALTER TABLE t ADD a int", "ALTER INDEX t_pkey RENAME TO by_id", false},
 		{"ALTER TABLE t ADD a int", "ALTER TABLE t ADD b int", true},
 		{"ALTER TYPE kind ADD VALUE 'y'", "ALTER TYPE kind ADD VALUE 'z'", true},
 		{"ALTER TYPE kind ADD VALUE 'y'", "ALTER TYPE kind RENAME TO sort", false},

@@ -45,7 +45,7 @@ func (d *Planner) Rebase(edit *catalog.Edit, ops []emit.Op, others []uint32) (_ 
 
 func isCatalogOp(op emit.Op) bool { return op.OfEdit }
 
-// fits tells whether operations that were made for one definition of a table are right for another with the same columns. Others may only have added indexes, and
+// fits tells whether operations that were made for one definition of a table are right for another. Others may only have added indexes, and
 // only to a table that is not emptied or made anew.
 func fits(ops []emit.Op, was, is *catalog.Relation) bool {
 	if was == is || was == nil || !was.Stored() {
@@ -55,7 +55,10 @@ func fits(ops []emit.Op, was, is *catalog.Relation) bool {
 	replaces := func(op emit.Op) bool {
 		return op.Step == emit.DropTables || op.Step == emit.ClearTables
 	}
-	return was.RowID == is.RowID && was.Versioned == is.Versioned &&
+	stored := func(a, b *catalog.Column) bool {
+		return a.Physical == b.Physical && a.Type == b.Type && a.Collation == b.Collation
+	}
+	return slices.EqualFunc(was.Columns, is.Columns, stored) && was.RowID == is.RowID && was.Versioned == is.Versioned &&
 		slices.Equal(was.HiddenColumns(), is.HiddenColumns()) && !slices.ContainsFunc(was.Indexes, gone) &&
 		(len(was.Indexes) == len(is.Indexes) || !slices.ContainsFunc(ops, replaces))
 }
