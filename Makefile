@@ -64,20 +64,21 @@ quick: ## the inner loop
 	go test -short $$(go list ./... | grep -v /integration)
 
 lint:
-	go vet -tags apps,deployments,growth,postgres18 ./...
+	go vet -tags apps,deployments,postgres18 ./...
 	go vet -C integration/drivers/testdata/orm ./...
-	$(TOOL) staticcheck -tags apps,deployments,growth,postgres18 ./...
+	$(TOOL) staticcheck -tags apps,deployments,postgres18 ./...
 	test -z "$$($(TOOL) gofumpt -l $$(git ls-files '*.go' | grep -v /testdata/))"
 
-# The tests of session take as long as all others together, so they run in two halves, each with both processors.
+# The tests of session take as long as all others together, so they run in three parts, each with both processors.
 test: SCRIPTS = ^Test(Transcripts|Schedules)$$
 test:
 	go test $$(go list ./... | grep -v -e /integration -e /simtest -e '/session$$')
-	go test -skip '$(SCRIPTS)' ./session
+	go test -skip '$(SCRIPTS)|^TestGrowth' ./session
+	go test -run '^TestGrowth' ./session
 	go test -run '$(SCRIPTS)' ./session
 
 growth: ## a gate for releases: a statement costs the same however long its block is
-	go test -tags growth -run '^TestGrowth' ./session
+	go test -run '^TestGrowth' ./session -growth
 
 # All timers of a synctest bubble share one state of the race detector, which ends with
 # SIGSEGV in StackDepot::Put when two processors run them at once (Go 1.26): -cpu 1. What

@@ -1,8 +1,7 @@
-//go:build growth
-
 package session_test
 
 import (
+	"flag"
 	"fmt"
 	"strings"
 	"testing"
@@ -10,8 +9,9 @@ import (
 	"polyreme/internal/sqltest"
 )
 
-// A statement has to cost the same however long its block is. These tests are a gate for releases (make growth). They fail for as long
-// as a transaction follows others by running its script again.
+// A statement has to cost the same however long its block is. These tests always check the answers of long blocks. Their bounds on the
+// cost are a gate for releases (make growth), which fails for as long as a transaction follows others by running its script again.
+var boundsGrowth = flag.Bool("growth", false, "fail where a long block writes its changes again")
 
 // A long block beside another writer does not write its changes again for each statement.
 func TestGrowthBesideInserts(t *testing.T) {
@@ -37,7 +37,7 @@ func TestGrowthBesideInserts(t *testing.T) {
 			sqltest.Expect(t, block, fmt.Sprintf(step.sql, i), step.want)
 		}
 	}
-	if replayed := c.Nodes[1].Sessions.Traffic.Replayed.Load(); replayed > rounds {
+	if replayed := c.Nodes[1].Sessions.Traffic.Replayed.Load(); *boundsGrowth && replayed > rounds {
 		t.Errorf("%d changes were written again in %d rounds", replayed, rounds)
 	}
 	sqltest.Expect(t, block, "COMMIT; SELECT (count(*), sum(n), (SELECT count(*) FROM line)) FROM item", "(1400,600,400)")
@@ -63,7 +63,7 @@ func TestGrowthBesideUpdates(t *testing.T) {
 			sqltest.Expect(t, block, fmt.Sprintf(sql, 5*i+n), "11")
 		}
 	}
-	if replayed := c.Nodes[1].Sessions.Traffic.Replayed.Load(); replayed > rounds {
+	if replayed := c.Nodes[1].Sessions.Traffic.Replayed.Load(); *boundsGrowth && replayed > rounds {
 		t.Errorf("%d changes were written again in %d rounds", replayed, rounds)
 	}
 	sqltest.Expect(t, block, "COMMIT; SELECT sum(n) FROM account", "10600")
@@ -107,7 +107,7 @@ func TestGrowthOfEachKindOfStatement(t *testing.T) {
 			}
 			sqltest.Expect(t, block, numbered("INSERT INTO heap VALUES (@, '{@}');"+k.sql), numbered(k.want))
 		}
-		if replayed := c.Nodes[0].Sessions.Traffic.Replayed.Load(); replayed > 10*rounds {
+		if replayed := c.Nodes[0].Sessions.Traffic.Replayed.Load(); *boundsGrowth && replayed > 10*rounds {
 			t.Errorf("%s: %d changes were written again in %d rounds", name, replayed, rounds)
 		}
 		sqltest.Expect(t, block, "COMMIT; SELECT count(*) FROM heap", fmt.Sprint(100+2*rounds))
@@ -148,7 +148,7 @@ func TestGrowthAfterLargeStatements(t *testing.T) {
 			must(t, other, numbered(k.others+"UPDATE item SET n = 1 WHERE id IN (@, -@); INSERT INTO item VALUES (100 + @, 10)"))
 			sqltest.Expect(t, block, numbered(k.each+"UPDATE item SET n = n + 1 WHERE id = @; SELECT sum(n) FROM item WHERE id > 0"), fmt.Sprint(12*i))
 		}
-		if replayed := node.Sessions.Traffic.Replayed.Load(); replayed > 0 {
+		if replayed := node.Sessions.Traffic.Replayed.Load(); *boundsGrowth && replayed > 0 {
 			t.Errorf("%s: %d changes were written again in %d rounds", name, replayed, rounds)
 		}
 		must(t, block, "COMMIT")
@@ -193,7 +193,7 @@ func TestGrowthBesideDDL(t *testing.T) {
 			}
 			before := node.Sessions.Traffic.Replayed.Load()
 			sqltest.Expect(t, block, numbered("UPDATE item SET m = m WHERE id = @ RETURNING m"), numbered("m@"))
-			if replayed := node.Sessions.Traffic.Replayed.Load() - before; replayed > 0 {
+			if replayed := node.Sessions.Traffic.Replayed.Load() - before; *boundsGrowth && replayed > 0 {
 				t.Errorf("after %s: %d changes were written again", others, replayed)
 			}
 			sqltest.Expect(t, block, numbered(then), fmt.Sprint(round))
@@ -221,7 +221,7 @@ func TestGrowthOnOneSnapshot(t *testing.T) {
 		for i := 1; i <= rounds; i++ {
 			round(i)
 		}
-		if replayed := node.Sessions.Traffic.Replayed.Load(); replayed > 3*ballast {
+		if replayed := node.Sessions.Traffic.Replayed.Load(); *boundsGrowth && replayed > 3*ballast {
 			t.Errorf("%s: %d changes were written again in %d rounds", level, replayed, rounds)
 		}
 		for i, k := range []struct{ others, own, want string }{
@@ -254,7 +254,7 @@ func TestGrowthOfLocalTables(t *testing.T) {
 		sqltest.Expect(t, block, fmt.Sprintf("INSERT INTO seen SELECT id, 0 FROM item WHERE id = %d RETURNING n", i), "0")
 		sqltest.Expect(t, block, fmt.Sprintf("UPDATE seen SET n = n + 1 FROM item WHERE item.id = seen.id AND item.id = %d RETURNING n", i), "1")
 	}
-	if replayed := c.Nodes[0].Sessions.Traffic.Replayed.Load(); replayed > rounds {
+	if replayed := c.Nodes[0].Sessions.Traffic.Replayed.Load(); *boundsGrowth && replayed > rounds {
 		t.Errorf("%d changes were written again in %d rounds", replayed, rounds)
 	}
 	sqltest.Expect(t, block, "COMMIT; SELECT sum(n) FROM seen", fmt.Sprint(rounds))
