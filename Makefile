@@ -28,7 +28,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 LDFLAGS  := -s -w
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build install dist deployments demo check check-long quick lint test growth race processors sim integration integration-long isolation isolation-15 apps hostile hostile-states generated effects migrations failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-encryption bench-restart bench-micro pg-compare regress regress-15 regress-15-short docker clean setup setup-long
+.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation isolation-15 apps hostile hostile-states generated effects migrations failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-encryption bench-restart bench-micro pg-compare regress regress-15 regress-15-short docker clean setup setup-long
 
 build: ## the binary, static and stripped
 	go build -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -57,7 +57,7 @@ check: ## all that CI runs, with the seconds of each step
 	@MAKE=$(MAKE) scripts/steps.sh setup build +lint test regress regress-15-short +sim integration
 
 check-long: ## the other tests: a release has to pass both
-	@MAKE=$(MAKE) scripts/steps.sh setup-long build race processors regress-15 isolation isolation-15 integration-long pg-compare growth
+	@MAKE=$(MAKE) scripts/steps.sh setup-long build race processors regress-15 isolation isolation-15 integration-long pg-compare
 
 quick: ## the inner loop
 	go vet ./...
@@ -77,15 +77,12 @@ test:
 	go test -run '^TestGrowth' ./session
 	go test -run '$(SCRIPTS)' ./session
 
-growth: ## a gate for releases: a statement costs the same however long its block is
-	go test -run '^TestGrowth' ./session -growth
-
 # All timers of a synctest bubble share one state of the race detector, which ends with
 # SIGSEGV in StackDepot::Put when two processors run them at once (Go 1.26): -cpu 1. What
 # is a race does not depend on it. Loads take a minute more: with SEEDS only.
 # The tests of nodes that move or get a name, and of spares, change a member's address. They meet a race within the raft library.
 # The tests in ALONE compute for long on one goroutine, so the detector has nothing to find in them. make test runs them.
-race: ALONE = RowChangesDoTheSame|MemoryDecidesNothing|WorkOfFunctionsIsBounded|CostlyWorkspaces|XactTablesAreBounded
+race: ALONE = RowChangesDoTheSame|MemoryDecidesNothing|WorkOfFunctionsIsBounded|XactTablesAreBounded
 race:
 	CGO_ENABLED=1 go test -race -short -skip '^Test($(ALONE))$$' ./sqlfsm
 	CGO_ENABLED=1 go test -race -short -run '^Test(ParallelQueries|Workers)' ./session

@@ -17,7 +17,7 @@ var (
 	transactionsMetric = prometheus.NewDesc("polyreme_transactions_total",
 		"Transactions of this node's clients. The outcome is commit or rollback.", []string{"outcome"}, nil)
 	replayedMetric = prometheus.NewDesc("polyreme_replayed_rows_total",
-		"Row changes that the open transactions of this node's clients have written again, because others had changed their rows or tables.", nil, nil)
+		"Always 0: a transaction writes each change once.", nil, nil)
 	inheritedMetric = prometheus.NewDesc("polyreme_inherited_rows_total",
 		"Updates of this node's clients that have taken over a hot row from a transaction which was still committing.", nil, nil)
 	errorsMetric = prometheus.NewDesc("polyreme_errors_total",
@@ -46,7 +46,7 @@ func (n clientMetrics) Collect(to chan<- prometheus.Metric) {
 	to <- histogramMetric(lockWaitsMetric, &t.LockWaits)
 	to <- prometheus.MustNewConstMetric(transactionsMetric, prometheus.CounterValue, float64(t.Commits.Load()), "commit")
 	to <- prometheus.MustNewConstMetric(transactionsMetric, prometheus.CounterValue, float64(t.Rollbacks.Load()), "rollback")
-	to <- prometheus.MustNewConstMetric(replayedMetric, prometheus.CounterValue, float64(t.Replayed.Load()))
+	to <- prometheus.MustNewConstMetric(replayedMetric, prometheus.CounterValue, 0)
 	to <- prometheus.MustNewConstMetric(inheritedMetric, prometheus.CounterValue, float64(t.Inherited.Load()))
 	counts := t.Errors()
 	for _, code := range alertedCodes {

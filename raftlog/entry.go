@@ -203,17 +203,8 @@ type Operation struct {
 	Change    *RowChange    // that SQL, Table, Verb and Moves of an OpChangeRow are made of (RowChanges); nil if it has only these
 	Expect    []byte        // nil, or the digest of the result that the client was shown
 	StepsMax  int64         // of SQLite's machine that SQL may take for each set; 0 where its table bounds them
-	Took      Cost          // in a workspace, if it has run in one; it is not in the log
 	Builds    string        // the table of whose rows it makes an index or, with a Verb, a copy; it is not in the log
-	Listed    bool          // Params[0] stands for rows in a temporary file, with values for the table Builds; no entry has such an operation
 	Moves     bool          // OpChangeRow deletes rows that an UPDATE gives other keys, or inserts them again in that order
-}
-
-// Cost is what an operation has taken.
-type Cost struct {
-	Steps int64    // of SQLite's machine
-	Work  int64    // about nanoseconds, by these and by what functions have charged
-	Read  []uint32 // the users' tables that it has gone over, if it is a query of DDL
 }
 
 // Entry is one transaction or control command, as the log carries it.
@@ -235,7 +226,7 @@ type Entry struct {
 	// Vouched tells that the node which proposed the entry understands its texts and settings: one that
 	// does not has to stop. It is written from Version6 on.
 	Vouched bool
-	// Rehearsed tells that the transaction has run in a workspace: what it costs is known
+	// Rehearsed tells that the transaction has run on its client's node: what it costs is known
 	// to be bearable, and the share of work of an entry that nobody has run does not bound it.
 	Rehearsed bool
 	// Snapshot is the state in which the results were found that the operations expect. Nodes of
@@ -263,7 +254,7 @@ type Entry struct {
 	// Costly is not written: it tells who proposes the entry that applying it takes long.
 	Costly bool
 	// Nor are these, which tell how much of a disk it needs: that it adds data although no operation has a Verb,
-	// and the bytes of the pages that its transaction has changed in a workspace, if it has run in one.
+	// and about the bytes of the pages that its row changes write.
 	Grows   bool
 	Dirties int64
 	// Notice is not written either. It is a call that the leader serves as soon as the entry has its place in the order of the log:

@@ -24,7 +24,7 @@ const (
 	FormatOfEachDatabase                // the file of each database records the format, and not only that of the first
 	UnlinkedTrees                       // the pages of a dropped table are freed later, and a file may be shortened
 	TooCostlyStatus                     // an entry that uses up its steps or its work has a status of its own
-	UnboundedRehearsals                 // the functions of an entry that has run in a workspace may do any amount of work
+	UnboundedRehearsals                 // the functions of an entry that has run on its client's node may do any amount of work
 	DrawsOfFailures                     // the result of a failed entry has the values that it drew from sequences
 	LateViolations                      // a violated foreign key is named also after thousands of sound rows
 	PreparedLocks                       // a prepared transaction keeps its locks, and is refused as soon as it is too large

@@ -17,6 +17,17 @@ func (h *host) CallFirst(ctx context.Context, p *txn.Portal) error {
 	return (*Session)(h).callUpTo(ctx, p, len(p.Plan.Calls))
 }
 
+// Scanning implements txn.Host.
+func (h *host) Scanning(p *txn.Portal, role uint32, scan func() error) error {
+	h.calls.uses.begin(p.Plan, p.Params)
+	defer h.calls.uses.end()
+	defer h.client.Calling(false)()
+	if role == 0 {
+		return scan()
+	}
+	return (*Session)(h).restricted(role, scan)
+}
+
 // callUpTo makes the first n calls of a statement.
 func (s *Session) callUpTo(ctx context.Context, p *txn.Portal, n int) error {
 	for i := range n {

@@ -256,7 +256,7 @@ func TestBuildIsRefusedAfterAFault(t *testing.T) {
 }
 
 // The index is larger than the memory of the transaction.
-func TestIndexInABlockNeedsNoWorkspace(t *testing.T) {
+func TestIndexInABlockNeedsNoMemory(t *testing.T) {
 	c := sqltest.Start(t, 1)
 	conn := c.Nodes[0].Connect()
 	sqltest.Expect(t, conn, "CREATE TABLE t AS SELECT lpad(n::text, 700) AS word FROM generate_series(1, 3000) n", "")
@@ -283,5 +283,15 @@ func TestBuildOutlivesItsPlan(t *testing.T) {
 				t.Errorf("%s: %q, and %d entries have built an index as a whole", sql, got, whole.Load())
 			}
 		}
+	})
+}
+
+func TestEventTriggerInsertsAfterAConcurrentBuild(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, _ *sqltest.Cluster, conn *pgconn.PgConn) {
+		must(t, conn, `CREATE TABLE audit AS SELECT 'old' || g AS tag FROM generate_series(1, 1000) g;
+			CREATE FUNCTION note() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO audit VALUES (tg_tag); END';
+			CREATE EVENT TRIGGER note ON ddl_command_end EXECUTE FUNCTION note()`)
+		sqltest.Expect(t, conn, "CREATE INDEX CONCURRENTLY ON audit (tag)", "")
+		sqltest.Expect(t, conn, "SELECT count(*) FROM audit WHERE tag = 'CREATE INDEX'", "1")
 	})
 }

@@ -34,7 +34,6 @@ type calls struct {
 	uses        uses               // what has called them
 	loops       []*loop            // that they are in or have left for the time being, the newest last
 	pinned      []*cursor          // that their loops run over, the innermost last
-	replays     replays            // of the transaction
 	stack       plpgsql.Stack      // of those that run
 	depth       int                // of the functions that run
 	triggers    int                // among them

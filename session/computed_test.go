@@ -21,7 +21,7 @@ func TestComputedValuesGoAheadOfTheirEntry(t *testing.T) {
 	sqltest.Expect(t, b, "SELECT max(n) FROM t", "11000")
 }
 
-// A snapshot that lacks a row cannot give all rows their keys.
+// The rows that a snapshot lacks get their keys, too.
 func TestComputedIndexNeedsAllRows(t *testing.T) {
 	t.Parallel()
 	c := sqltest.Start(t, 2)
@@ -30,8 +30,8 @@ func TestComputedIndexNeedsAllRows(t *testing.T) {
 	for _, level := range []string{"REPEATABLE READ", "SERIALIZABLE"} {
 		sqltest.Expect(t, a, "BEGIN ISOLATION LEVEL "+level+"; SELECT min(n) FROM t", "1")
 		sqltest.Expect(t, b, "INSERT INTO t VALUES (2)", "")
-		sqltest.Expect(t, a, "CREATE INDEX ON t (padded(n))", "ERROR 40001")
-		sqltest.Expect(t, a, "ROLLBACK", "")
+		sqltest.Expect(t, a, "CREATE INDEX ON t (padded(n))", "")
+		sqltest.Expect(t, a, "COMMIT", "")
 		sqltest.Expect(t, a, "BEGIN ISOLATION LEVEL "+level+"; CREATE INDEX ON t (padded(n)); COMMIT", "")
 	}
 	sqltest.Expect(t, b, "SELECT n FROM t WHERE padded(n) = padded(2)", "2 2")

@@ -60,7 +60,7 @@ func (s *Session) checkFreeze(p *plans.Plan) error {
 	case !p.Copy.Freeze:
 	case table.Key != nil:
 		return pgerr.New(pgerr.FeatureNotSupported, "cannot perform COPY FREEZE on a partitioned table")
-	case tx == nil || !tx.Renewed(table.OID):
+	case tx == nil || !tx.Renewed(table):
 		return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "cannot perform COPY FREEZE because the table was not created or truncated in the current subtransaction")
 	}
 	return nil

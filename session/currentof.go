@@ -64,19 +64,10 @@ func (s *Session) trackable(p *plans.Plan) (tables tracked, names []string) {
 	return tables, names
 }
 
-// locate notes where a row that has just been read is, in a way that holds when the transaction moves.
-func (c *cursor) locate(from txn.Rows, row []types.Value) {
-	q, runs := from.(*resultset.Query)
-	if runs && len(c.tables) > 0 && !c.plan.LocksRows() {
-		c.state = q.State()
-	}
-	if runs && !q.InWorkspace() { // it has no rows that the transaction has numbered
-		return
-	}
-	for pair := range slices.Chunk(row[len(c.plan.Result):], 2) {
-		if !pair[1].IsNull() {
-			pair[1] = types.IntValue(c.tx.Place(uint32(pair[0].Int64()), pair[1].Int64()))
-		}
+// locate notes the state in which a row has just been read. Others may move that row afterwards.
+func (c *cursor) locate(from txn.Rows) {
+	if q, runs := from.(*resultset.Query); runs && len(c.tables) > 0 && !c.plan.LocksRows() {
+		c.state = q.Index
 	}
 }
 

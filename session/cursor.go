@@ -42,7 +42,6 @@ type cursor struct {
 	rest    txn.Rows // the rows that are not computed yet, or nil
 	failure error    // what came in the place of the next row
 	fragile bool     // see isFragile
-	left    bool     // the transaction has left a workspace to rest
 	running bool     // rest computes a row: we are in a function that it calls
 	failed  bool     // the client has been told the failure
 	closed  bool
@@ -350,7 +349,7 @@ func (s *Session) beginCursor(ctx context.Context, c *cursor) error {
 	case waits:
 		return nil
 	}
-	c.fragile = isFragile(c.plan, q)
+	c.fragile = isFragile(c.plan)
 	if c.calls() || c.plan.Volatile || hasEffects(c.plan) {
 		return nil
 	}
@@ -368,11 +367,9 @@ func hasEffects(p *plans.Plan) bool {
 	return p.LocksRows() || p.Effects.Has(effect.Draws|effect.Notifies|effect.TakesAdvisory) || p.Volatile && p.Effects.Has(effect.Calls)
 }
 
-// isFragile tells whether a query is to compute the rest of its rows before another statement begins. That spares the transaction a new
-// workspace, and STABLE functions see the query's own state.
-func isFragile(p *plans.Plan, q *resultset.Query) bool {
-	return (q.InWorkspace() || p.Effects.Has(effect.Calls)) && !hasEffects(p)
-}
+// isFragile tells whether a query is to compute the rest of its rows before another statement begins, so that STABLE functions see
+// the query's own state.
+func isFragile(p *plans.Plan) bool { return p.Effects.Has(effect.Calls) && !hasEffects(p) }
 
 func (c *cursor) calls() bool {
 	return c.plan.Effects.Has(effect.Calls|effect.TakesAdvisory) || len(c.plan.Calls) > 0
@@ -407,7 +404,7 @@ func (c *cursor) compute(ctx context.Context, wanted int64, more func() bool) er
 		for i := range row {
 			row[i] = rest.Column(i)
 		}
-		if c.locate(rest, row); c.rows.count < wanted && c.rows.spool.Size() > c.keep {
+		if c.locate(rest); c.rows.count < wanted && c.rows.spool.Size() > c.keep {
 			c.rows.forget()
 		}
 		err = c.rows.add(row)

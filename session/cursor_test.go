@@ -42,7 +42,7 @@ func TestLargeCursor(t *testing.T) {
 			{"DECLARE e CURSOR FOR SELECT n FROM long ORDER BY n", ""},
 			{"DELETE FROM long WHERE n = 70000", ""},
 			{"FETCH ABSOLUTE 69999 FROM e", "70000"},
-			{"DECLARE f CURSOR FOR SELECT n FROM long ORDER BY n", ""}, // in the workspace
+			{"DECLARE f CURSOR FOR SELECT n FROM long ORDER BY n", ""}, // with the write buffer
 			{"DELETE FROM long WHERE n = 70001", ""},
 			{"FETCH ABSOLUTE 69999 FROM f", "70001"},
 			{"ROLLBACK", ""},

@@ -176,21 +176,13 @@ func (s *Session) emitMessage(ctx context.Context, args []types.Value) (none typ
 		lsn, err := s.db.AlterSlot(ctx, raftlog.Slot{Action: raftlog.SlotMessage, Name: prefix, Text: string(content)})
 		return lsn.Value(), err
 	}
-	h, leave, err := s.enterFunction(ctx, true)
+	_, leave, err := s.enterFunction(ctx, true)
 	if err != nil {
 		return none, err
 	}
 	defer leave()
 	s.inBlock()
-	st, err := h.parsed("SELECT") // a step of the transaction needs a plan
-	if err != nil {
-		return none, err
-	}
-	p, err := h.planOf(ctx, st)
-	if err != nil {
-		return none, err
-	}
-	return s.db.Store.Stream().Position.Value(), s.client.Tx().EmitMessage(ctx, p.Plan, prefix, content)
+	return s.db.Store.Stream().Position.Value(), s.client.Tx().EmitMessage(ctx, prefix, content)
 }
 
 // slotChanges returns the function that lists the changes of a slot: pg_logical_slot_get_changes, which consumes them, or one of its kin.

@@ -16,12 +16,12 @@ func TestExplainVerbose(t *testing.T) {
 			{"CREATE TABLE t(a int PRIMARY KEY, b text)", ""},
 			{"EXPLAIN (VERBOSE) SELECT b FROM t WHERE a = 1", "Effects: reads|Way: the newest state"},
 			{"EXPLAIN (VERBOSE) INSERT INTO t VALUES (1, 'x')", "Effects: inserts|Way: the log"},
-			{"EXPLAIN (VERBOSE) UPDATE t SET b = 'currval'", "Effects: updates|Way: the executor and a workspace, then the log"},
-			{"EXPLAIN (VERBOSE) SELECT pg_notify('a', b), pg_current_xact_id() FROM t", "Effects: reads, asks for the transaction's id, notifies|Way: a workspace, then the log"},
+			{"EXPLAIN (VERBOSE) UPDATE t SET b = 'currval'", "Effects: updates|Way: the executor and the write buffer, then the log"},
+			{"EXPLAIN (VERBOSE) SELECT pg_notify('a', b), pg_current_xact_id() FROM t", "Effects: reads, asks for the transaction's id, notifies|Way: the write buffer, then the log"},
 			{"BEGIN ISOLATION LEVEL REPEATABLE READ", ""},
 			{"EXPLAIN (VERBOSE) SELECT b FROM t", "Effects: reads|Way: the transaction's state"},
 			{"ROLLBACK; BEGIN ISOLATION LEVEL SERIALIZABLE", ""},
-			{"EXPLAIN (VERBOSE) SELECT b FROM t", "Effects: reads|Way: the transaction's workspace; COMMIT compares the rows"},
+			{"EXPLAIN (VERBOSE) SELECT b FROM t", "Effects: reads|Way: the transaction's write buffer; COMMIT compares the rows"},
 			{"ROLLBACK", ""},
 		} {
 			results, err := conn.Exec(t.Context(), c.sql).ReadAll()

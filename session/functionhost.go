@@ -226,9 +226,7 @@ func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsq
 		if err := h.settle(ctx); err != nil {
 			return nil, err
 		}
-		if err := h.spareReplay(ctx, p.Plan); err != nil {
-			return nil, err
-		}
+
 		if err := h.Session.beforeChange(ctx, p.Plan); err != nil {
 			return nil, err
 		}
@@ -237,7 +235,6 @@ func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsq
 			return nil, err
 		}
 		result.Count = changed.Changed
-		h.calls.replays.changed += changed.Changed
 		if _, query := p.Plan.Raw.Stmt.(*ast.SelectStmt); query { // its WITH clause changes rows
 			result.Changes, result.Count = false, 0
 		}

@@ -20,7 +20,7 @@ func TestWriteWithoutRowsToAChangedTable(t *testing.T) {
 		sqltest.Expect(t, a, `DROP TABLE IF EXISTS t, other; CREATE TABLE t `+columns+`; CREATE TABLE other `+columns, "")
 		sqltest.Expect(t, a, `INSERT INTO t VALUES (1); INSERT INTO other VALUES (1)`, "")
 		sqltest.Expect(t, a, `BEGIN ISOLATION LEVEL SERIALIZABLE; DELETE FROM other WHERE id = 1`, "")
-		sqltest.Expect(t, b, change, "")
+		sqltest.Expect(t, b, change+`; INSERT INTO t VALUES (3)`, "")
 		_, err := a.Exec(t.Context(), `UPDATE t SET w = v WHERE id = 3`).ReadAll()
 		if _, atCommit := a.Exec(t.Context(), `COMMIT`).ReadAll(); err == nil {
 			err = atCommit

@@ -1,19 +1,31 @@
 package session_test
 
 import (
-	"flag"
 	"fmt"
+	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"polyreme/internal/sqltest"
 )
 
-// A statement has to cost the same however long its block is. These tests always check the answers of long blocks. Their bounds on the
-// cost are a gate for releases (make growth), which fails for as long as a transaction follows others by running its script again.
-var boundsGrowth = flag.Bool("growth", false, "fail where a long block writes its changes again")
+// A statement has to cost the same however long its block is. So the steps of a block in its write buffers are bounded by a few for
+// each row and statement.
 
-// A long block beside another writer does not write its changes again for each statement.
+// commitWithin commits a block that has written about so many rows in large statements, and has run so many small statements.
+func commitWithin(t *testing.T, c *sqltest.Cluster, block *pgconn.PgConn, rows, statements int64) (answer string) {
+	t.Helper()
+	c.BufferSteps.Store(0)
+	answer = sqltest.Run(block, "COMMIT")
+	if steps := c.BufferSteps.Load(); steps == 0 || steps > 3*rows+20*statements {
+		t.Errorf("%d steps for %d rows and %d statements", steps, rows, statements)
+	}
+	return answer
+}
+
+// A long block beside another writer does not go over its changes again for each statement.
 func TestGrowthBesideInserts(t *testing.T) {
 	c := sqltest.Start(t, 2)
 	block, other := c.Nodes[1].Connect(), c.Nodes[0].Connect()
@@ -37,10 +49,8 @@ func TestGrowthBesideInserts(t *testing.T) {
 			sqltest.Expect(t, block, fmt.Sprintf(step.sql, i), step.want)
 		}
 	}
-	if replayed := c.Nodes[1].Sessions.Traffic.Replayed.Load(); *boundsGrowth && replayed > rounds {
-		t.Errorf("%d changes were written again in %d rounds", replayed, rounds)
-	}
-	sqltest.Expect(t, block, "COMMIT; SELECT (count(*), sum(n), (SELECT count(*) FROM line)) FROM item", "(1400,600,400)")
+	commitWithin(t, c, block, 0, 8*rounds)
+	sqltest.Expect(t, block, "SELECT (count(*), sum(n), (SELECT count(*) FROM line)) FROM item", "(1400,600,400)")
 }
 
 // A block that changes or locks rows which others have just updated reads these rows anew, and nothing else.
@@ -63,13 +73,11 @@ func TestGrowthBesideUpdates(t *testing.T) {
 			sqltest.Expect(t, block, fmt.Sprintf(sql, 5*i+n), "11")
 		}
 	}
-	if replayed := c.Nodes[1].Sessions.Traffic.Replayed.Load(); *boundsGrowth && replayed > rounds {
-		t.Errorf("%d changes were written again in %d rounds", replayed, rounds)
-	}
-	sqltest.Expect(t, block, "COMMIT; SELECT sum(n) FROM account", "10600")
+	commitWithin(t, c, block, 0, 5*rounds)
+	sqltest.Expect(t, block, "SELECT sum(n) FROM account", "10600")
 }
 
-// No kind of statement makes a long block write its changes again.
+// No kind of statement makes a long block go over its changes again.
 func TestGrowthOfEachKindOfStatement(t *testing.T) {
 	const rounds = 150
 	for name, k := range map[string]struct{ sql, want string }{
@@ -88,6 +96,7 @@ func TestGrowthOfEachKindOfStatement(t *testing.T) {
 		"a rollback in each round":              {"SAVEPOINT s; SELECT FROM child WHERE twice(id) = 0 AND id = @; ROLLBACK TO s; RELEASE s; SELECT n FROM child WHERE id = @", "1"},
 		"a rollback":                            {"SAVEPOINT s; SELECT FROM child WHERE twice(id) = 0 AND id = @; ROLLBACK TO s; SELECT twice(n) FROM child WHERE id = @", "2"},
 	} {
+		t.Log(name)
 		c := sqltest.Start(t, 1)
 		block, other := c.Nodes[0].Connect(), c.Nodes[0].Connect()
 		sqltest.Expect(t, other, `CREATE TABLE parent (id int PRIMARY KEY); INSERT INTO parent SELECT generate_series(1, 200);
@@ -107,14 +116,12 @@ func TestGrowthOfEachKindOfStatement(t *testing.T) {
 			}
 			sqltest.Expect(t, block, numbered("INSERT INTO heap VALUES (@, '{@}');"+k.sql), numbered(k.want))
 		}
-		if replayed := c.Nodes[0].Sessions.Traffic.Replayed.Load(); *boundsGrowth && replayed > 10*rounds {
-			t.Errorf("%s: %d changes were written again in %d rounds", name, replayed, rounds)
-		}
-		sqltest.Expect(t, block, "COMMIT; SELECT count(*) FROM heap", fmt.Sprint(100+2*rounds))
+		commitWithin(t, c, block, 100, 2*rounds)
+		sqltest.Expect(t, block, "SELECT count(*) FROM heap", fmt.Sprint(100+2*rounds))
 	}
 }
 
-// Neither a large statement at the beginning of a block, nor DDL of others on other tables, makes each later statement replay the block.
+// Neither a large statement at the beginning of a block, nor DDL of others on other tables, makes each later statement go over the block.
 func TestGrowthAfterLargeStatements(t *testing.T) {
 	const (
 		rows, rounds = 20000, 12
@@ -128,8 +135,9 @@ func TestGrowthAfterLargeStatements(t *testing.T) {
 		"a cursor undone":     {"INSERT INTO bulk " + large, "", undone},
 		"DDL on other tables": {"INSERT INTO bulk " + large, "CREATE TABLE t@ (n int); ANALYZE t@;", ""},
 	} {
-		node := sqltest.Start(t, 1).Nodes[0]
-		block, other := node.Connect(), node.Connect()
+		t.Log(name)
+		c := sqltest.Start(t, 1)
+		block, other := c.Nodes[0].Connect(), c.Nodes[0].Connect()
 		must(t, other, `CREATE TABLE bulk (id int PRIMARY KEY, filler text); CREATE TABLE item (id int PRIMARY KEY, n int);
 			INSERT INTO item SELECT g, 0 FROM generate_series(-20, 20) g`)
 		must(t, block, "SET polyreme.workspace_mem = '8MB'")
@@ -148,18 +156,15 @@ func TestGrowthAfterLargeStatements(t *testing.T) {
 			must(t, other, numbered(k.others+"UPDATE item SET n = 1 WHERE id IN (@, -@); INSERT INTO item VALUES (100 + @, 10)"))
 			sqltest.Expect(t, block, numbered(k.each+"UPDATE item SET n = n + 1 WHERE id = @; SELECT sum(n) FROM item WHERE id > 0"), fmt.Sprint(12*i))
 		}
-		if replayed := node.Sessions.Traffic.Replayed.Load(); *boundsGrowth && replayed > 0 {
-			t.Errorf("%s: %d changes were written again in %d rounds", name, replayed, rounds)
-		}
-		must(t, block, "COMMIT")
+		commitWithin(t, c, block, rows, 10*rounds)
 		sqltest.Expect(t, other, "SELECT sum(n) FROM item WHERE id > 0", fmt.Sprint(12*rounds))
 	}
 }
 
-// What others do to a table as a whole does not make a long block write its changes again, until the block needs that table.
+// What others do to a table as a whole does not make a long block go over its changes again, until the block needs that table.
 func TestGrowthBesideDDL(t *testing.T) {
-	node := sqltest.Start(t, 1).Nodes[0]
-	block, other := node.Connect(), node.Connect()
+	c := sqltest.Start(t, 1)
+	block, other := c.Nodes[0].Connect(), c.Nodes[0].Connect()
 	must(t, other, `CREATE TYPE mood AS ENUM ('sad'); CREATE TABLE ballast (n int); CREATE TABLE item (id int PRIMARY KEY, m mood CHECK (m::text <> ''));
 		CREATE TABLE side (id int PRIMARY KEY, n int); CREATE TABLE late (id int REFERENCES side INITIALLY DEFERRED); CREATE SEQUENCE counter;
 		CREATE FUNCTION first_n() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT n FROM side WHERE id = 1); END'`)
@@ -191,13 +196,11 @@ func TestGrowthBesideDDL(t *testing.T) {
 			} {
 				must(t, other, numbered(sql))
 			}
-			before := node.Sessions.Traffic.Replayed.Load()
 			sqltest.Expect(t, block, numbered("UPDATE item SET m = m WHERE id = @ RETURNING m"), numbered("m@"))
-			if replayed := node.Sessions.Traffic.Replayed.Load() - before; *boundsGrowth && replayed > 0 {
-				t.Errorf("after %s: %d changes were written again", others, replayed)
-			}
 			sqltest.Expect(t, block, numbered(then), fmt.Sprint(round))
-			must(t, block, "COMMIT")
+			if got := commitWithin(t, c, block, 100, 3); got != "" { // One more pass over the ballast would exceed that.
+				t.Errorf("COMMIT: %s", got)
+			}
 		}
 	}
 }
@@ -206,8 +209,8 @@ func TestGrowthBesideDDL(t *testing.T) {
 func TestGrowthOnOneSnapshot(t *testing.T) {
 	const ballast, rounds = 2000, 120
 	for level, each := range map[string]string{"REPEATABLE READ": "INSERT INTO child VALUES (@, @, @);", "SERIALIZABLE": ""} {
-		node := sqltest.Start(t, 1).Nodes[0]
-		block, other := node.Connect(), node.Connect()
+		c := sqltest.Start(t, 1)
+		block, other := c.Nodes[0].Connect(), c.Nodes[0].Connect()
 		must(t, other, `CREATE TABLE ballast (n int); CREATE TABLE parent (id int PRIMARY KEY, n int); INSERT INTO parent SELECT generate_series(1, 300), 0;
 			CREATE TABLE child (id int PRIMARY KEY, parent int REFERENCES parent, code text UNIQUE); INSERT INTO child SELECT id, 1, id FROM parent;
 			CREATE TABLE heap (parent int REFERENCES parent, code text UNIQUE)`)
@@ -221,9 +224,6 @@ func TestGrowthOnOneSnapshot(t *testing.T) {
 		for i := 1; i <= rounds; i++ {
 			round(i)
 		}
-		if replayed := node.Sessions.Traffic.Replayed.Load(); *boundsGrowth && replayed > 3*ballast {
-			t.Errorf("%s: %d changes were written again in %d rounds", level, replayed, rounds)
-		}
 		for i, k := range []struct{ others, own, want string }{
 			{"INSERT INTO child VALUES (-1, 1)", "INSERT INTO child VALUES (-1, 1)", "23505"},
 			{"INSERT INTO heap VALUES (1, 'taken')", "UPDATE heap SET code = 'taken' WHERE code = 'mine1'", "23505"},
@@ -236,13 +236,14 @@ func TestGrowthOnOneSnapshot(t *testing.T) {
 			sqltest.Expect(t, block, "SAVEPOINT s; "+k.own, "ERROR "+k.want)
 			must(t, block, "ROLLBACK TO s")
 		}
+		commitWithin(t, c, block, ballast, 4*rounds)
 		if each != "" { // At SERIALIZABLE it has read the rows that others have changed.
-			sqltest.Expect(t, block, "COMMIT; SELECT count(*) FROM heap WHERE code LIKE 'mine%'", fmt.Sprint(rounds+5))
+			sqltest.Expect(t, block, "SELECT count(*) FROM heap WHERE code LIKE 'mine%'", fmt.Sprint(rounds+5))
 		}
 	}
 }
 
-// A block that fills a local table beside another writer does not write its changes again for each statement.
+// A block that fills a local table beside another writer does not go over its changes again for each statement.
 func TestGrowthOfLocalTables(t *testing.T) {
 	c := sqltest.Start(t, 1)
 	block, other := c.Nodes[0].Connect(), c.Nodes[0].Connect()
@@ -254,8 +255,52 @@ func TestGrowthOfLocalTables(t *testing.T) {
 		sqltest.Expect(t, block, fmt.Sprintf("INSERT INTO seen SELECT id, 0 FROM item WHERE id = %d RETURNING n", i), "0")
 		sqltest.Expect(t, block, fmt.Sprintf("UPDATE seen SET n = n + 1 FROM item WHERE item.id = seen.id AND item.id = %d RETURNING n", i), "1")
 	}
-	if replayed := c.Nodes[0].Sessions.Traffic.Replayed.Load(); *boundsGrowth && replayed > rounds {
-		t.Errorf("%d changes were written again in %d rounds", replayed, rounds)
+	commitWithin(t, c, block, 1000, 2*rounds)
+	sqltest.Expect(t, block, "SELECT sum(n) FROM seen", fmt.Sprint(rounds))
+}
+
+// Between its statements a transaction at READ COMMITTED holds nothing but its changes and its locks.
+func TestGrowthWithOpenTransactions(t *testing.T) {
+	const clients, bytesMax = 80, 200 << 10
+	node := sqltest.Start(t, 1).Nodes[0]
+	must(t, node.Connect(), "CREATE TABLE item (id int PRIMARY KEY, code text UNIQUE, n int); INSERT INTO item SELECT g, g, 0 FROM generate_series(0, 999) g")
+	var conns []*pgconn.PgConn
+	for range clients {
+		conns = append(conns, node.Connect())
 	}
-	sqltest.Expect(t, block, "COMMIT; SELECT sum(n) FROM seen", fmt.Sprint(rounds))
+	used := func() int64 {
+		var m runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return int64(m.HeapAlloc)
+	}
+	before := used()
+	for i, conn := range conns {
+		must(t, conn, fmt.Sprintf("BEGIN; UPDATE item SET n = 1 WHERE id = %d; INSERT INTO item VALUES (-1 - %[1]d, 'new%[1]d', 1)", i))
+		sqltest.Expect(t, conn, "SELECT sum(n) FROM item", "2")
+	}
+	each, leases := (used()-before)/clients, node.Store.First().Stats().Leases
+	if t.Logf("each takes %d bytes", each); each > bytesMax || leases > clients/10 { // The work of the node in the background has leases, too.
+		t.Errorf("each transaction takes %d bytes, and all have %d connections", each, leases)
+	}
+}
+
+// A loop that takes the first row of a table or an index does not pass over all that it has taken before.
+func TestGrowthOfQueues(t *testing.T) {
+	const rounds = 1000
+	c := sqltest.Start(t, 1)
+	block := c.Nodes[0].Connect()
+	for _, sql := range []string{
+		"DELETE FROM job WHERE id = (SELECT min(id) FROM job)",
+		"UPDATE job SET state = 1 WHERE id = (SELECT id FROM job WHERE state = 0 LIMIT 1)",
+		"WITH old AS (DELETE FROM step RETURNING n) INSERT INTO step SELECT n + 1 FROM old",
+		"UPDATE step SET n = 1 + (SELECT min(n) FROM step)",
+	} {
+		t.Log(sql)
+		must(t, block, fmt.Sprintf(`DROP TABLE IF EXISTS job, step; CREATE TABLE job (id int PRIMARY KEY, state int); CREATE INDEX ON job (state);
+			INSERT INTO job SELECT generate_series(1, %d), 0; CREATE TABLE step AS SELECT 0 AS n; CREATE INDEX ON step (n)`, rounds))
+		must(t, block, fmt.Sprintf("BEGIN; SET LOCAL enable_seqscan = off; DO 'BEGIN FOR i IN 1..%d LOOP %s; END LOOP; END'", rounds, sql))
+		commitWithin(t, c, block, 0, 2*rounds)
+		sqltest.Expect(t, block, "SELECT n - (SELECT count(*) FROM job WHERE state = 0) FROM step", "0")
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
@@ -66,7 +67,7 @@ func TestOthersBesideAReplacedTable(t *testing.T) {
 		sqltest.Expect(t, open, "CREATE TABLE other (n int)", "")
 		sqltest.Expect(t, open, "BEGIN; UPDATE t SET n = -1 WHERE id = 1; INSERT INTO t (id) VALUES (-1)", "")
 		sqltest.Expect(t, conn, "BEGIN; UPDATE t SET n = 100 WHERE id > 2", "")
-		sqltest.Expect(t, reader, "DELETE FROM t WHERE id = 2", "") // its workspace lacks that
+		sqltest.Expect(t, reader, "DELETE FROM t WHERE id = 2", "") // its last statement has not seen that
 		var waiting []<-chan string
 		replaced := duringPieces(c, func() {
 			sqltest.Expect(t, reader, "INSERT INTO other SELECT count(*) FROM t WHERE n = 100 RETURNING n", "0")
@@ -109,8 +110,8 @@ func TestCanceledReplacementIsSwept(t *testing.T) {
 	})
 }
 
-// More pages than a workspace holds in memory, while others commit what it has to see.
-func TestSpilledWorkspaceMoves(t *testing.T) {
+// More rows than a write buffer holds in memory, while others commit what it has to see.
+func TestSpilledBufferBesideWriters(t *testing.T) {
 	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
 		sqltest.Expect(t, conn, "BEGIN; CREATE TABLE wide AS SELECT id, repeat(word, 700) AS v FROM t; SAVEPOINT s; UPDATE wide SET v = upper(v)", "")
 		sqltest.Expect(t, c.Nodes[0].Connect(), "DELETE FROM t WHERE id > 100", "")
@@ -214,5 +215,27 @@ func TestManyDeferredEvents(t *testing.T) {
 		sqltest.Expect(t, conn, "COMMIT", "")
 		sqltest.Expect(t, conn, "SELECT (count(*), bool_and(at = place)) FROM (SELECT at - min(at) OVER () + 1 AS at, "+
 			"row_number() OVER (ORDER BY name <> 'b', id, name) AS place FROM fired) f", "(450,t)")
+	})
+}
+
+// The locks of lone writes may yield to others. A table that is replaced must not undo what those have done.
+func TestReplacementOfYieldingWritesLosesNothing(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		block, other := c.Nodes[0].Connect(), c.Nodes[0].Connect()
+		must(t, other, "CREATE TABLE gate (id int PRIMARY KEY); INSERT INTO gate VALUES (1); UPDATE t SET n = 0")
+		must(t, block, "BEGIN; SELECT FROM gate FOR UPDATE")
+		time.Sleep(time.Minute) // Writes to t go straight to the log again.
+		var writes strings.Builder
+		for id := 1; id <= 300; id++ {
+			fmt.Fprintf(&writes, "UPDATE t SET n = n + 1 WHERE id = %d;", id)
+		}
+		replaced := duringPieces(c, func() {})
+		answer := sqltest.Later(t, conn, writes.String()+"DELETE FROM gate WHERE id = 1")
+		must(t, other, "UPDATE t SET n = n + 10 WHERE id = 1")
+		must(t, block, "COMMIT")
+		if got := <-answer; got != "" || replaced.Load() != 1 {
+			t.Errorf("the writes give %q after %d replacements", got, replaced.Load())
+		}
+		sqltest.Expect(t, other, "SELECT n FROM t WHERE id = 1", "11")
 	})
 }

@@ -67,7 +67,7 @@ func TestLongBlocksSeeOthers(t *testing.T) {
 					undone += "; DECLARE d CURSOR FOR SELECT FROM t FOR UPDATE; DELETE FROM t WHERE mine"
 				}
 				sqltest.Expect(t, block, "SAVEPOINT s; "+undone+"; ROLLBACK TO s; RELEASE s; SELECT 1", "1")
-			case 5: // The next write leaves the workspace to the cursor.
+			case 5: // The cursor must not see the next write.
 				sqltest.Expect(t, block, "CLOSE ALL; DECLARE c CURSOR FOR SELECT FROM t FOR UPDATE; SELECT 1", "1")
 			}
 			if got, want := sqltest.Run(conn, strings.ReplaceAll(sql, "@", "t")), sqltest.Run(reference, strings.ReplaceAll(sql, "@", "copy")); got != want {

@@ -10,7 +10,6 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn"
-	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
 )
 
@@ -31,7 +30,6 @@ type loop struct {
 	step    int             // The next fetch takes so many rows.
 	fragile bool            // See isFragile.
 	running bool            // The query computes a row: we are in a function that it calls.
-	left    bool            // The transaction has left a workspace to the query.
 }
 
 // beginLoop makes the rows of a running query those of a loop, which closes the portal.
@@ -40,7 +38,7 @@ func (h *functionHost) beginLoop(p *portal, q *resultset.Query) (plpgsql.Rest, e
 	if !h.calls.atomic || h.set != nil {
 		l.step = 1
 	}
-	l.fragile = isFragile(p.Plan, q)
+	l.fragile = isFragile(p.Plan)
 	running := 0
 	for _, outer := range h.calls.loops {
 		if outer.portal.Rows != nil {
@@ -158,39 +156,6 @@ func (s *Session) settle(ctx context.Context) error {
 		}
 	}
 	return s.cursors.settle(ctx, func(c *cursor) bool { return c.fragile })
-}
-
-// A query that has effects cannot compute them ahead unnoticed. So before a write to one of its tables the transaction leaves its
-// workspace to the query. It goes on in a fork, and where it cannot fork, it makes its changes again in another workspace. Once for each of
-// many inner loops, that would take quadratic time.
-// So after replayedMax rows such loops compute the rest of their rows instead, and so do cursors that lock none.
-const replayedMax = 10_000
-
-// replays has the numbers of rows that a transaction has changed, and that it has changed again because of loops.
-type replays struct{ changed, replayed int64 }
-
-// spareReplay comes before a write in a function.
-func (s *Session) spareReplay(ctx context.Context, p *plans.Plan) error {
-	for _, l := range s.calls.loops {
-		if s.calls.replays.tooMany(p, l.portal.Rows, &l.left) {
-			if err := l.settle(ctx); err != nil {
-				return err
-			}
-		}
-	}
-	return s.cursors.settle(ctx, func(c *cursor) bool { return !c.plan.LocksRows() && s.calls.replays.tooMany(p, c.rest, &c.left) })
-}
-
-// tooMany tells whether a write would have the transaction leave its workspace to some rows once too often. If it may, left is set.
-func (r *replays) tooMany(write *plans.Plan, rows txn.Rows, left *bool) bool {
-	q, runs := rows.(*resultset.Query)
-	if !runs || *left || !q.InWorkspace() || !write.AsStatement() && !slices.ContainsFunc(write.Touches, q.MayRead) {
-		return false
-	} else if r.replayed >= replayedMax {
-		return true
-	}
-	*left, r.replayed = true, r.replayed+r.changed+1
-	return false
 }
 
 // holdLoops computes the rest of the rows of all loops, which outlive the transaction that is about to end. (HoldPinnedPortals)

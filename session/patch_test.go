@@ -108,7 +108,7 @@ func TestOthersBesideAPatch(t *testing.T) {
 		open, waiter, reader := c.Nodes[0].Connect(), c.Nodes[0].Connect(), c.Nodes[0].Connect()
 		sqltest.Expect(t, open, "BEGIN; UPDATE w SET n = -1 WHERE id = 900", "")
 		sqltest.Expect(t, conn, "BEGIN; UPDATE w SET id = -id, filler = '' WHERE id <= 150", "")
-		sqltest.Expect(t, reader, "DELETE FROM w WHERE id = 899", "") // its workspace lacks that
+		sqltest.Expect(t, reader, "DELETE FROM w WHERE id = 899", "") // its last statement has not seen that
 		waiting := []<-chan string{sqltest.Later(t, waiter, "UPDATE w SET n = -2 WHERE word = '5'")}
 		beforeKind(c, raftlog.OpApplyPatch, func() {
 			sqltest.Expect(t, reader, "INSERT INTO t (id) SELECT 1000 + min(id) FROM w RETURNING id", "1001")

@@ -93,9 +93,7 @@ func (s *Session) write(ctx context.Context, p *portal, rowsMax int64, last bool
 	if err != nil {
 		s.leaveInvalidIndex(ctx, p, err)
 	}
-	if s.client.Tx() != nil {
-		s.calls.replays.changed += result.Changed
-	}
+
 	switch {
 	case err != nil || later:
 		return true, err

@@ -109,7 +109,7 @@ func (h *host) Warn(e *pgerr.Error) {
 func (h *host) Ended(committed bool) {
 	s := (*Session)(h)
 	s.countTransaction(committed)
-	s.calls.objects, s.calls.replays = nil, replays{}
+	s.calls.objects = nil
 	s.dropPortals()
 	for name, c := range s.cursors {
 		if (!c.hold || !committed && c.open) && !slices.Contains(s.calls.pinned, c) {

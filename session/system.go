@@ -6,10 +6,12 @@ import (
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/session/largeobject"
 	"polyreme/session/tablefunc"
 )
 
@@ -161,4 +163,9 @@ func (h *functionHost) texts(sql string) ([][]types.Value, int, error) {
 		}
 	}
 	return result.Rows, len(result.Fields), nil
+}
+
+// AlterLargeObjects implements txn.Host.
+func (h *host) AlterLargeObjects(ctx context.Context, c ddl.LargeObjectChange) error {
+	return largeobject.Alter(&functionHost{Session: (*Session)(h), ctx: ctx}, c)
 }

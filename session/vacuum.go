@@ -105,7 +105,7 @@ func (s *Session) vacuum(ctx context.Context, p *portal, t *ast.VacuumStmt, r *p
 	}
 	for _, table := range visited {
 		if v.analyze && table.IsLocal() && table.Stored() {
-			if err := s.client.AnalyzeLocal(ctx, &p.Portal, table); err != nil {
+			if err := s.client.AnalyzeLocal(ctx, table); err != nil {
 				return txn.Failure(ctx, err)
 			}
 		}

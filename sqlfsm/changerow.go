@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strconv"
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -88,40 +87,7 @@ func (x *executor) noteInsert(c *sqlite.Change) {
 	x.lowest[string(c.Table)] = c.NewRowID
 }
 
-// Numbers tells whether the transaction has inserted the row itself, and its table numbers it: at the
-// log it may get another number.
-func (w *Workspace) Numbers(relation uint32, row int64) bool {
-	return w.view.executor.owns("t"+strconv.FormatUint(uint64(relation), 10), row)
-}
-
 func (x *executor) owns(table string, row int64) bool {
 	lowest, known := x.lowest[table]
 	return known && lowest != math.MinInt64 && row >= lowest
-}
-
-// FirstOwnPlace is the place of the first row that a transaction inserts into a table which numbers its rows. The next ones count downwards.
-// These places are far from 0, because a table that has lost an integer primary key keeps its values as rowids, the negative ones too.
-const (
-	FirstOwnPlace = math.MinInt64 / 7 * 5
-	ownPlaces     = 1 << 32
-)
-
-// PlaceOf returns a number for a row that stays the same where the workspace gets another state. That is
-// its rowid, but for the rows that get theirs in the log.
-func (w *Workspace) PlaceOf(table string, rowid int64) int64 {
-	if x := &w.view.executor; x.owns(table, rowid) {
-		return FirstOwnPlace - (rowid - x.lowest[table])
-	}
-	return rowid
-}
-
-// RowAt is the inverse of PlaceOf.
-func (w *Workspace) RowAt(table string, place int64) int64 {
-	if place > FirstOwnPlace || place <= FirstOwnPlace-ownPlaces {
-		return place
-	}
-	if lowest, known := w.view.executor.lowest[table]; known && lowest != math.MinInt64 {
-		return lowest + (FirstOwnPlace - place)
-	}
-	return place
 }

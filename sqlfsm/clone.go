@@ -13,11 +13,6 @@ func (r *Reader) Clone(ctx context.Context) (*Reader, error) {
 	return r.lease.share(ctx, r.Conn, r.Index)
 }
 
-// Reader leases a connection on the state that the workspace stands on, without its changes.
-func (w *Workspace) Reader(ctx context.Context) (*Reader, error) {
-	return w.lease.share(ctx, w.Conn, w.Index)
-}
-
 // share leases a connection on the state that conn pins under the lease, and that has an index. The state is no younger for that.
 func (l *lease) share(ctx context.Context, conn *sqlite.Conn, index raftlog.Index) (*Reader, error) {
 	s := l.store

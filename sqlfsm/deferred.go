@@ -22,7 +22,7 @@ func (x *executor) other(op *raftlog.Operation) error {
 		x.unchecked = true
 		return x.conn.SetForeignKeys(false)
 	case raftlog.OpCheck:
-		x.unchecked, x.replica = x.vacated, false
+		x.unchecked = x.vacated
 		return x.conn.SetForeignKeys(!x.vacated)
 	case raftlog.OpSet:
 		return x.changeSettings(op.Params)
@@ -123,7 +123,7 @@ func (x *executor) enforce() error {
 	if !x.unchecked {
 		return nil
 	}
-	x.unchecked, x.vacated, x.replica = false, false, false
+	x.unchecked, x.vacated = false, false
 	return x.conn.SetForeignKeys(true)
 }
 
@@ -169,36 +169,6 @@ func stillViolated(conn *sqlite.Conn) (*pgerr.Error, error) {
 // errDeferred is the raw error of a deferred foreign key.
 var errDeferred = &pgerr.Error{
 	Code: pgerr.ForeignKeyViolation, Message: foreignKeyText, Schema: RawSchema,
-}
-
-// ActAsReplica says whether the following operations run without foreign keys. SQLite prepares all statements again after
-// each switch, so the workspace stays in one mode until it is told the other.
-func (w *Workspace) ActAsReplica(replica bool) error {
-	x := &w.view.executor
-	switch {
-	case replica == x.replica:
-		return nil
-	case replica:
-		x.replica = true
-		return x.other(&raftlog.Operation{Kind: raftlog.OpUncheck})
-	}
-	return x.other(&raftlog.Operation{Kind: raftlog.OpCheck})
-}
-
-// CheckAtOnce undoes OpDefer.
-func (w *Workspace) CheckAtOnce() error { return w.view.executor.checkAtOnce() }
-
-// CheckConstraints checks the foreign keys as apply does at the end of an entry. The
-// error is that of the first row that names a key which is not there.
-func (w *Workspace) CheckConstraints() error {
-	if !w.Conn.DeferredForeignKeys() {
-		return nil
-	}
-	violated, err := stillViolated(w.Conn)
-	if violated == nil {
-		return w.Err(err)
-	}
-	return violated
 }
 
 func textsOf(values []types.Value) (texts []string) {

@@ -23,7 +23,7 @@ type indexed struct {
 
 // indexOf reads the definition of an index. Its table is "" where there is none.
 func indexOf(conn *sqlite.Conn, name string) (indexed, error) {
-	stmt, err := conn.Prepare("SELECT sql FROM " + conn.SchemaTable(name) + " WHERE type = 'index' AND name = ?1")
+	stmt, err := conn.Prepare("SELECT sql FROM sqlite_schema WHERE type = 'index' AND name = ?1")
 	if err != nil {
 		return indexed{}, err
 	}

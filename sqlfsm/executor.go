@@ -13,7 +13,7 @@ import (
 )
 
 // executor runs operations on a connection. The applier and each Workspace have
-// one, so that a transaction does the same in both.
+// one, so that a patch does the same in both.
 type executor struct {
 	conn       *sqlite.Conn
 	statements []raftlog.StatementResult // of the entry being run
@@ -21,13 +21,11 @@ type executor struct {
 	digester   *raftlog.Digester
 	row        []types.Value
 	changes    raftlog.RowChanges
-	queried    []uint32                  // raftlog.Cost.Read of the last operation, in a workspace
 	how        manner                    // other than asItIs while a failure is looked into
 	enough     func() bool               // tells whether such a rerun can stop; nil at all other times
 	preparing  bool                      // an operation's own text is being prepared
 	unchecked  bool                      // foreign keys are switched off
 	vacated    bool                      // and stay so
-	replica    bool                      // Workspace.ActAsReplica has switched them off
 	deferring  bool                      // foreign keys are checked at the end
 	unlinks    bool                      // the pages of dropped tables are freed later, which no older release would do
 	staged     []types.Value             // reused by stageExec
@@ -35,7 +33,6 @@ type executor struct {
 	rowWatch
 
 	updatesOnce bool // the running statement asks for env.Changed
-	failedSet   int  // the set of parameters with which a statement has failed last, from 1 on
 
 	settings  func(*builtin.Env, []raftlog.Setting) error // Config.Settings
 	resettled bool                                        // an operation has changed them
@@ -63,9 +60,7 @@ func (x *executor) begin(moment raftlog.Moment) {
 // restart makes the next operation the first of its statement.
 func (x *executor) restart() { x.statement, x.ordinal = -1, 0 }
 
-// next starts an operation. Each has random values of its own, so that a
-// transaction draws the same in apply as in its workspace although it ran
-// queries there, or rolled back to a savepoint.
+// next starts an operation. Each has random values of its own, which depend only on its place in the entry.
 func (x *executor) next(op *raftlog.Operation) {
 	if op.Statement == x.statement {
 		x.ordinal++
@@ -142,9 +137,7 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 	if x.ran != nil && !stmt.ReadOnly() {
 		defer func(before int64) { x.ran(stmt, x.conn.TotalChanges()-before) }(x.conn.TotalChanges())
 	}
-	if x.numbers && op.Sequences && op.Kind == raftlog.OpExec && stmt.ReadOnly() {
-		x.queried = tablesOf(stmt)
-	}
+
 	sets := max(op.Sets, 1)
 	x.updatesOnce = slices.ContainsFunc(stmt.Accesses(), func(a sqlite.Access) bool {
 		return a.Function == builtin.UpdateOnce || a.Function == builtin.RowUpdated
@@ -191,7 +184,6 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 		x.env.Changed = nil
 		before := x.conn.TotalChanges()
 		if columns, err = x.step(stmt, op, result, digest); err != nil {
-			x.failedSet = set + 1
 			return err
 		}
 		if op.Kind == raftlog.OpChangeRow && (x.conn.TotalChanges() == before || x.conn.Changes() != 1) {

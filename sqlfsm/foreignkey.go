@@ -260,7 +260,7 @@ func complete(client *pgerr.Error, key *foreignKey, side string, value []types.V
 // the order of their tables' names.
 func foreignKeys(conn *sqlite.Conn) ([]foreignKey, error) {
 	stmt, err := conn.Prepare(`SELECT m.name, m.sql, f.id, f."table", f."from", f."to"` +
-		` FROM ` + conn.SchemaTables() + ` m, pragma_foreign_key_list(m.name) f WHERE m.type = 'table' ORDER BY m.name, f.id, f.seq`)
+		` FROM sqlite_schema m, pragma_foreign_key_list(m.name) f WHERE m.type = 'table' ORDER BY m.name, f.id, f.seq`)
 	if err != nil {
 		return nil, err
 	}

@@ -201,17 +201,17 @@ func TestOperationsCannotEndTheTransaction(t *testing.T) {
 	m.want("0", "SELECT count(*) FROM t1")
 }
 
-// A transaction that asked for random values in its workspace, in statements
-// that are not proposed, draws the same for those that are.
+// The random values of an operation depend on its place in the entry, and not on what else the connection has drawn.
 func TestRandomValuesInWorkspaceAndApply(t *testing.T) {
 	m := newMachine(t)
 	m.script("CREATE TABLE t1(c1 INTEGER PRIMARY KEY, c2 REAL) STRICT")
 	moment := raftlog.Moment{Time: 5, Seed: [16]byte{1, 2, 3}}
-	w, err := m.Workspace(t.Context(), WorkspaceConfig{Moment: moment})
+	w, err := m.Workspace(t.Context(), WorkspaceConfig{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer w.Close()
+	w.view.executor.begin(moment)
 	run := func(op raftlog.Operation) raftlog.Operation {
 		t.Helper()
 		r, err := w.Run(&op)
@@ -230,13 +230,6 @@ func TestRandomValuesInWorkspaceAndApply(t *testing.T) {
 	e := &raftlog.Entry{Moment: moment}
 	e.Operations = append(e.Operations, run(at(0)), run(at(0)))
 	rowsOf(t, w.Conn, "SELECT drandom(), drandom()")
-	if err := w.Savepoint(0); err != nil {
-		t.Fatal(err)
-	}
-	run(at(1))
-	if err := w.RollbackTo(0); err != nil {
-		t.Fatal(err)
-	}
 	e.Operations = append(e.Operations, run(at(1)), run(at(2)))
 	shown := rowsOf(t, w.Conn, "SELECT * FROM t1")
 	m.must(e)

@@ -108,7 +108,6 @@ func (s *Store) rehearse(ctx context.Context, p Patch, equip func(*sqlite.Conn, 
 	defer watcher.End()
 
 	x := &w.view.executor
-	x.numbers = false
 	if err = equip(w.Conn, w.Env); err == nil && p.Before != nil {
 		err = cmp.Or(w.define(p.Before), equip(w.Conn, w.Env))
 	}

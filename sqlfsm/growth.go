@@ -29,7 +29,7 @@ func (s *Store) DiskNeed(ctx context.Context, e *raftlog.Entry) (bytes int64, ad
 		op := &e.Operations[i]
 		logged += int64(op.SizeMax())
 		adds = adds || op.Verb != 0 || op.Builds != ""
-		if op.Builds != "" && e.Dirties == 0 {
+		if op.Builds != "" {
 			n, err := s.builtBy(ctx, op)
 			if err != nil {
 				return 0, false, err
@@ -60,12 +60,6 @@ func sizeOf(conn *sqlite.Conn, table string) (sqlite.TableSize, error) {
 		return sqlite.TableSize{}, err
 	}
 	return conn.TableSize(table)
-}
-
-// SizeOf estimates a table of the workspace. One that is not there is empty.
-func (w *Workspace) SizeOf(table string) (sqlite.TableSize, error) {
-	size, err := sizeOf(w.Conn, table)
-	return size, w.Err(err)
 }
 
 // builtPages is for a copy of a table, or an index on it.

@@ -85,16 +85,6 @@ func encode(e *raftlog.Entry) []byte {
 	return raftlog.EncodeEntryAs(raftlog.Version1, e)
 }
 
-// operation is an operation with a text, as the log has it.
-func operation(t testing.TB, sql string) *raftlog.Operation {
-	t.Helper()
-	e, err := raftlog.DecodeEntry(encode(entry(sql)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &e.Operations[0]
-}
-
 // apply applies the proposals as one raft entry.
 func (m *machine) apply(entries ...*raftlog.Entry) []raftlog.Result {
 	m.t.Helper()

@@ -7,8 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/collate"
+	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -17,7 +16,7 @@ import (
 
 // An index that is built in short entries (docs/decisions/0054)
 //
-// The client's node sorts the keys (Workspace.SortKeys). They come in pieces, into the one tree of a build, and the
+// The client's node sorts the keys. They come in pieces, into the one tree of a build, and the
 // entry of the statement makes the table of that tree the index (sqlite.Conn.AdoptIndex).
 //
 // Where the writers go on meanwhile the build is tracked. Before the keys are read, triggers begin to put each row that changes
@@ -103,16 +102,18 @@ func (b Build) Track(definition string) []raftlog.Operation {
 	return operations
 }
 
-// IndexShape is that of the tree for keys in an order that SortKeys has given.
-func IndexShape(order []string) Shape {
-	key := ""
-	columns := make([]string, len(order))
-	for n, clause := range order {
-		at := strings.LastIndexByte(clause, ' ')
-		columns[n] = "k" + strconv.Itoa(n+1) + " " + clause[:at]
-		key += "k" + strconv.Itoa(n+1) + clause[at:] + ", "
+// IndexShape is that of the tree for keys in an order.
+func IndexShape(order []storage.Key) Shape {
+	var columns, key string
+	for n, k := range order {
+		name, direction := "k"+strconv.Itoa(n+1), " ASC, "
+		if k.Desc {
+			direction = " DESC, "
+		}
+		columns += name + " COLLATE " + cmp.Or(k.Collation, "BINARY") + ", "
+		key += name + direction
 	}
-	return Shape("(" + strings.Join(columns, ", ") + ", rid INTEGER, PRIMARY KEY (" + key + "rid)) WITHOUT ROWID")
+	return Shape("(" + columns + "rid INTEGER, PRIMARY KEY (" + key + "rid)) WITHOUT ROWID")
 }
 
 // CatchUp returns the operation that brings the keys of up to so many changed rows up to date. It counts them.
@@ -126,66 +127,13 @@ func (b Build) Adopt(create raftlog.Operation, tracked bool) raftlog.Operation {
 	return create
 }
 
-// SortKeys gives take the keys of the index that a CREATE INDEX defines, in order, each with its rowid after it. It fails
-// where a unique one would have a key twice. tracked is the build if it is tracked, else 0.
-func (w *Workspace) SortKeys(definition string, tracked Build, take func(key []types.Value) error) (order []string, err error) {
-	if order, err = w.Conn.IndexOrder(definition); err != nil {
-		return nil, w.Err(err)
+// Changed opens the list of the rows that a tracked build has to leave out. Its keys are their rowids.
+func (b Build) Changed(trees storage.Snapshot) (storage.Cursor, error) {
+	list := &storage.Tree{Name: b.changed(), Keys: make([]storage.Key, 1)}
+	if !trees.Has(list) {
+		return nil, errBuildLost
 	}
-	i, condition := parseIndex(definition), "1"
-	if tracked != 0 {
-		if there, err := w.Conn.HasTable(tracked.changed()); !there {
-			return nil, cmp.Or(w.Err(err), error(errBuildLost))
-		}
-		condition = "rowid NOT IN (SELECT rid FROM " + tracked.changed() + ")"
-	}
-	by, equal := abbreviation(i.terms[0], order[0]), make([]string, len(order))
-	for n, clause := range order {
-		by += strconv.Itoa(n+1) + " " + clause + ", "
-		equal[n] = "?" + strconv.Itoa(n+1) + " = ?" + strconv.Itoa(len(order)+n+1) + " " + clause[:strings.LastIndexByte(clause, ' ')]
-	}
-	rows, err := w.Conn.Prepare(i.query(condition) + " ORDER BY " + by + "rowid")
-	if err != nil {
-		return nil, w.Err(err)
-	}
-	defer rows.Close()
-	sameKeys := "SELECT 1 WHERE " + strings.Join(equal, " AND ")
-	key := make([]types.Value, len(order)+1)
-	var pair []types.Value // the key before, and then this one
-	for {
-		if more, err := rows.Step(); err != nil || !more {
-			return order, w.Err(err)
-		}
-		for n := range key {
-			key[n] = rows.Column(n)
-		}
-		if i.unique {
-			if pair = append(pair, key[:len(order)]...); len(pair) > len(order) {
-				if same, err := queryRow(w.Conn, sameKeys, 1, pair...); err != nil {
-					return nil, w.Err(err)
-				} else if same != nil {
-					return nil, i.duplicate(pair)
-				}
-			}
-			pair = pair[:len(order)]
-			for n := range pair {
-				pair[n] = key[n].Clone()
-			}
-		}
-		if err := take(key); err != nil {
-			return nil, err
-		}
-	}
-}
-
-// abbreviation is a key to sort by before a text under a collation, "" before any other term. SQLite compares it much faster.
-func abbreviation(term, order string) string {
-	words := strings.Fields(order) // COLLATE, its name, and the direction
-	c := collate.Named(words[1])
-	if c == nil {
-		return ""
-	}
-	return builtin.Expand(builtin.AbbreviationSQL(c, true), []string{term}, nil, 0) + " COLLATE BINARY " + words[2] + ", "
+	return trees.Open(list, storage.Fetching)
 }
 
 // queryRow returns the first row of a query, nil if there is none.

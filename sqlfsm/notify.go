@@ -69,11 +69,6 @@ func (q *notifications) take() []Notification {
 	return sent
 }
 
-// unsent is the Notifier of workspaces: only what is applied is sent.
-type unsent struct{}
-
-func (unsent) Notify(_, _ string) error { return nil }
-
 // Notify is the operation that sends notifications, given their channels and payloads in turn.
 func Notify(pairs []types.Value) raftlog.Operation {
 	return raftlog.Operation{Kind: raftlog.OpExec, SQL: "SELECT pg_notify(?1, ?2)", Params: pairs, Sets: len(pairs) / 2}

@@ -135,29 +135,6 @@ func TestNotifyNamesItsSender(t *testing.T) {
 	}
 }
 
-// TestNotifyInAWorkspace: nothing is sent before the log has decided, and a
-// query beside the transaction cannot send at all.
-func TestNotifyInAWorkspace(t *testing.T) {
-	m, heard := hearing(t)
-	w, err := m.Workspace(t.Context(), WorkspaceConfig{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer w.Close()
-	op := raftlog.Operation{Kind: raftlog.OpExec, SQL: notify("x"), Returns: true}
-	result, err := w.Run(&op)
-	if err != nil {
-		t.Fatal(err)
-	}
-	wantHeard(t, heard)
-	if _, err := w.Conn.QueryText(notify("x")); pgerr.Code(err) != pgerr.FeatureNotSupported {
-		t.Errorf("beside the transaction: %v", err)
-	}
-	op.Expect = result.Digest
-	m.must(&raftlog.Entry{Operations: []raftlog.Operation{op}})
-	wantHeard(t, heard, "x")
-}
-
 func TestNotifyLimits(t *testing.T) {
 	m, heard := hearing(t)
 	many := func(n int) *raftlog.Entry {

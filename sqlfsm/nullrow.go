@@ -47,7 +47,7 @@ func watchNulls(conn *sqlite.Conn, violated sqlite.Constraint, op *raftlog.Opera
 		return nil, err
 	}
 	if violated.Kind == sqlite.CheckConstraint { // It may be that of a table which a foreign key changes.
-		definition, err := texts(conn, "SELECT sql FROM "+conn.SchemaTable(n.table)+" WHERE name = ?1", n.table)
+		definition, err := texts(conn, "SELECT sql FROM sqlite_schema WHERE name = ?1", n.table)
 		if err != nil || len(definition) == 0 || !strings.Contains(definition[0], "CONSTRAINT "+violated.Name+" ") {
 			return nil, err
 		}

@@ -15,7 +15,7 @@ import (
 //
 // They come into the one tree of a build, and the entry runs them. A patch has many changes to a few rows of large tables. A node
 // that has been asked to runs these beforehand, and its entry only switches to the pages that came of it (graft.go). Both ways must give
-// the same rows and cannot fail apart, so neither tests CHECK constraints or foreign keys: the transaction's workspace has.
+// the same rows and cannot fail apart, so neither tests CHECK constraints or foreign keys: the table writer has.
 //
 // A patch also takes the row changes for which an entry has no room. That entry runs ranges of it between its other operations, and checks
 // foreign keys as any other does.

@@ -283,7 +283,7 @@ func (p *pool) giveBack(own *connection, l *lease) {
 	}
 	own.conn.SpillTo(nil)
 	own.env.Catalog, own.env.Session, own.env.Sequences, own.env.Clock = nil, nil, nil, nil
-	own.env.Transactions = nil
+	own.env.Transactions, own.env.Notifier = nil, nil
 	keep := p.finished(l) && err == nil
 	own.conn.ClearInterrupt() // nobody can interrupt it any more
 	if keep {

@@ -202,7 +202,7 @@ func TestWorkspaces(t *testing.T) {
 	m := newMachine(t)
 	counter(m)
 	open := func() *Workspace {
-		w, err := m.Workspace(t.Context(), WorkspaceConfig{Moment: raftlog.Moment{Time: 42}})
+		w, err := m.Workspace(t.Context(), WorkspaceConfig{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -218,12 +218,12 @@ func TestWorkspaces(t *testing.T) {
 	}
 	a, b := open(), open()
 	run(a, "UPDATE t1 SET n = 5")
-	if err := a.Savepoint(0); err != nil {
+	if err := a.Conn.Savepoint("s"); err != nil {
 		t.Fatal(err)
 	}
 	run(a, "CREATE TABLE t9(c1 INTEGER PRIMARY KEY) STRICT")
 	run(a, "DELETE FROM t1")
-	if err := a.RollbackTo(0); err != nil {
+	if err := a.Conn.RollbackTo("s"); err != nil {
 		t.Fatal(err)
 	}
 	run(b, "UPDATE t1 SET n = n + 7")
@@ -234,11 +234,12 @@ func TestWorkspaces(t *testing.T) {
 		}
 	}
 	m.want("1", "SELECT n FROM t1")
-	if err := b.Rebase(); err != nil {
+	if err := b.Close(); err != nil {
 		t.Fatal(err)
 	}
+	b = open()
 	if got := rowsOf(t, b.Conn, "SELECT n FROM t1"); got != "1" || b.Index != m.AppliedIndex() {
-		t.Errorf("rebased workspace sees %s at %d", got, b.Index)
+		t.Errorf("a new workspace sees %s at %d", got, b.Index)
 	}
 	if r := run(b, "UPDATE t1 SET n = n + 1 RETURNING n"); r.Changed != 1 || r.Rows.Count != 1 || len(r.Digest) != raftlog.DigestBytes {
 		t.Errorf("result %+v", r)
@@ -348,10 +349,6 @@ func TestIndexOfAState(t *testing.T) {
 		check(when, w.Conn, w.Index, w.Schema)
 		m.must(increment())
 		check(when+", later", w.Conn, w.Index, w.Schema)
-		if err := w.Rebase(); err != nil {
-			t.Fatal(err)
-		}
-		check(when+", rebased", w.Conn, w.Index, w.Schema)
 	}
 	look("at first")
 	check("before", old.Conn, old.Index, old.Schema)

@@ -10,7 +10,7 @@ import (
 
 // Tables that are replaced in short entries (docs/decisions/0063)
 //
-// The records of a table and of its indexes come in pieces from the workspace that has them, into the trees of a
+// The records of a table and of its indexes come in pieces from the client's node, into the trees of a
 // build. The entry of the transaction empties the real table, so that its DDL has no rows to go over, and ends by
 // giving it these records (sqlite/records.go).
 

@@ -3,7 +3,6 @@ package sqlfsm
 import (
 	"strconv"
 
-	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -14,7 +13,7 @@ type rowWatch struct {
 	capture   *capture   // the same
 	log       *rowLog    // while a prepared transaction is rehearsed, else nil
 	// lowest has the first row that the transaction has inserted, of each table that numbers its rows. It is
-	// kept where numbers is set, which it is in a workspace but while rows only move.
+	// kept where numbers is set, which it is with log but while rows only move.
 	lowest  map[string]int64
 	numbers bool
 }
@@ -63,9 +62,4 @@ func userTable(name string) (uint32, bool) {
 type RowID struct {
 	Relation uint32
 	Row      int64
-}
-
-// RowChange returns the operation of a change, without rows.
-func (w *Workspace) RowChange(c raftlog.RowChange) raftlog.Operation {
-	return w.view.executor.changes.Operation(c)
 }

@@ -19,7 +19,7 @@ import (
 //
 // A row has its place in the table, SQLite's rowid. Where no INTEGER PRIMARY KEY is that, the
 // table numbers its rows (column rid), and a new row may get another number at its place in the
-// log than in the workspace. There it is one of the last rows in both cases, and so the rows that
+// log than in the rehearsal. There it is one of the last rows in both cases, and so the rows that
 // the transaction has inserted itself are counted from the end.
 //
 // In a table the rows that keep their unique keys change first, since they are in nobody's way.
@@ -383,4 +383,12 @@ func (t *tableChanges) read(row *changedRow, dst []types.Value) error {
 		}
 	}
 	return nil
+}
+
+// withoutRowID returns what a row, or a list of its columns, has besides its rowid.
+func withoutRowID[T any](columns []T, layout *sqlite.Layout) []T {
+	if layout.RowID < 0 {
+		return columns
+	}
+	return slices.Concat(columns[:layout.RowID], columns[layout.RowID+1:])
 }

@@ -236,7 +236,9 @@ func TestRowChangesAreStaged(t *testing.T) {
 }
 
 // keepRows has a workspace keep its row changes, as apply does for a prepared transaction.
-func keepRows(w *Workspace) { w.view.executor.log = &rowLog{room: math.MaxInt} }
+func keepRows(w *Workspace) {
+	w.view.executor.log, w.view.executor.numbers = &rowLog{room: math.MaxInt}, true
+}
 
 // recorded returns the row changes since keepRows; ok is false where they cannot take the place of their statement.
 func recorded(w *Workspace, statement int) (operations []raftlog.Operation, ok bool, err error) {

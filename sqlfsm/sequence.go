@@ -31,11 +31,7 @@ type sequences struct {
 	flushed map[uint32]int64
 
 	// ahead has the values that the entry brings: nextval gives them before others.
-	// source gives them to a workspace, with false for a sequence that is the
-	// transaction's own.
-	ahead  map[uint32][]int64
-	source func(oid uint32) (value int64, ok bool, err error)
-	taken  []raftlog.Draw // from source since mark
+	ahead map[uint32][]int64
 
 	before     []raftlog.Draw // what the session drew before the transaction
 	beforeLast uint32         // of lastval, 0 for none
@@ -119,15 +115,10 @@ func (q *sequences) NextValue(oid uint32) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if given, ok, err := q.foreseen(oid); ok || err != nil {
-		if err == nil {
-			if q.source != nil { // the log has the sequence there, or further on
-				q.move(s, given, true)
-			}
-			q.draw(s, given)
-			q.named = oid
-		}
-		return given, err
+	if list := q.ahead[oid]; len(list) > 0 { // The value was drawn before, through the log.
+		q.ahead[oid], q.named = list[1:], oid
+		q.draw(s, list[0])
+		return list[0], nil
 	}
 	next := s.value
 	if s.called {
@@ -139,20 +130,6 @@ func (q *sequences) NextValue(oid uint32) (int64, error) {
 	q.draw(s, next)
 	q.named = oid
 	return next, nil
-}
-
-// foreseen returns a value that was drawn before, through the log.
-func (q *sequences) foreseen(oid uint32) (value int64, ok bool, err error) {
-	if list := q.ahead[oid]; len(list) > 0 {
-		q.ahead[oid] = list[1:]
-		return list[0], true, nil
-	}
-	if q.source != nil {
-		if value, ok, err = q.source(oid); ok {
-			q.taken = append(q.taken, raftlog.Draw{Sequence: oid, Value: value})
-		}
-	}
-	return value, ok, err
 }
 
 // CurrentValue is currval within the transaction.
@@ -239,7 +216,7 @@ func (q *sequences) remember(e *raftlog.Entry) {
 }
 
 // mark is the place to which rewind goes back.
-func (q *sequences) mark() { q.trail, q.taken = q.trail[:0], q.taken[:0] }
+func (q *sequences) mark() { q.trail = q.trail[:0] }
 
 // rewind takes all sequences back to where they were at mark, so that what was
 // run since draws the same values again. restore puts them to where they are
@@ -252,17 +229,7 @@ func (q *sequences) rewind() (restore func()) {
 	for _, t := range slices.Backward(q.trail) {
 		t.sequence.value, t.sequence.called = t.value, t.called
 	}
-	source := q.source
-	if source != nil { // it is not asked again
-		q.source, q.ahead = nil, map[uint32][]int64{}
-		for _, d := range q.taken {
-			q.ahead[d.Sequence] = append(q.ahead[d.Sequence], d.Value)
-		}
-	}
 	return func() {
-		if source != nil {
-			q.source, q.ahead = source, nil
-		}
 		// A sequence that moves only now goes back to where it was at first.
 		for _, t := range slices.Backward(q.trail) {
 			t.sequence.value, t.sequence.called = t.value, t.called
@@ -329,15 +296,8 @@ func (r *Reader) Sequence(oid uint32) (value int64, called bool, err error) {
 	return s.value, s.called, nil
 }
 
-// ShowSequence gives a sequence the state that queries of the workspace are to see.
-func (w *Workspace) ShowSequence(oid uint32, value int64, called bool) error {
-	q := w.view.sequences
-	s, err := q.get(oid)
-	if err != nil {
-		return w.Err(err)
-	}
-	if s.value != value || s.called != called {
-		q.move(s, value, called)
-	}
-	return w.Err(q.flush())
+// SequenceAt returns the operation that gives a sequence a state.
+func SequenceAt(oid uint32, value int64, called bool) raftlog.Operation {
+	s := sequence{oid: oid, value: value, called: called}
+	return raftlog.Operation{Kind: raftlog.OpExec, SQL: storeSequence, Params: s.state(), Sequences: true}
 }

@@ -144,22 +144,6 @@ func TestSchemaChangeWritesSequencesItself(t *testing.T) {
 	m.want("52", "SELECT c1 FROM t1 WHERE c2 = 'e'")
 }
 
-func TestSequenceInWorkspaceIsPrivate(t *testing.T) {
-	m := sequenceMachine(t)
-	w, err := m.Workspace(t.Context(), WorkspaceConfig{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer w.Close()
-	for i := range 2 {
-		if got := rowsOf(t, w.Conn, "SELECT nextval(7)"); got != fmt.Sprint(i+1) {
-			t.Errorf("draw %d: %s", i, got)
-		}
-	}
-	m.must(entry("INSERT INTO t1 VALUES(nextval(7), 'a')"))
-	m.want("1,a", "SELECT * FROM t1")
-}
-
 // TRUNCATE … RESTART IDENTITY writes the table without changing the schema.
 func TestOperationsThatWriteSequences(t *testing.T) {
 	m := sequenceMachine(t)

@@ -129,7 +129,8 @@ func TestWorkspaceOfAReader(t *testing.T) {
 		if got := rowsOf(t, w.Conn, "SELECT count(*), max(c1), c2 FROM t1"); got != "1,1000,old" {
 			t.Errorf("the workspace has %s", got)
 		}
-		if err := w.Rebase(); err != nil {
+		w.Close()
+		if w, err = m.Workspace(t.Context(), WorkspaceConfig{}); err != nil {
 			t.Fatal(err)
 		}
 		if got, want := rowsOf(t, w.Conn, "SELECT * FROM t1"), fmt.Sprintf("1000,new %d", n); got != want {

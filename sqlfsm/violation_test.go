@@ -1,7 +1,6 @@
 package sqlfsm
 
 import (
-	"errors"
 	"fmt"
 	"testing"
 
@@ -105,31 +104,6 @@ func TestViolations(t *testing.T) {
 	}
 }
 
-// A transaction sees the same error in its workspace as in apply.
-func TestViolationsInWorkspace(t *testing.T) {
-	m := newMachine(t)
-	m.script(split(families)...)
-	w, err := m.Workspace(t.Context(), WorkspaceConfig{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer w.Close()
-	for _, v := range violations {
-		_, err := w.Run(operation(t, v.sql))
-		var client *pgerr.Error
-		if !errors.As(err, &client) {
-			t.Errorf("%s: %v", v.sql, err)
-			continue
-		}
-		if got := describeRaw(t, client); got != v.want {
-			t.Errorf("%s\n got %s\nwant %s", v.sql, got, v.want)
-		}
-	}
-	if got, want := rowsOf(t, w.Conn, "SELECT count(*) FROM t1, t2"), "9"; got != want {
-		t.Errorf("workspace has %s rows, want %s", got, want)
-	}
-}
-
 func TestDeferredForeignKey(t *testing.T) {
 	m := newMachine(t)
 	m.script(
@@ -184,30 +158,4 @@ func TestRebuildOfAReferencedTable(t *testing.T) {
 	}
 	m.must(entry("DELETE FROM t1 WHERE c1 = 1"))
 	m.want("20,2", "SELECT * FROM t2")
-}
-
-// The search for a duplicate key replaces rows. It must not look for the children of each, which have no index here.
-func TestDuplicateAmongParentsIsExplainedCheaply(t *testing.T) {
-	const rows = 500
-	m := newMachine(t)
-	m.script("CREATE TABLE t1(c1 INTEGER PRIMARY KEY) STRICT",
-		"CREATE TABLE t2(c1 INTEGER, CONSTRAINT f21 FOREIGN KEY (c1) REFERENCES t1(c1) ON DELETE CASCADE) STRICT",
-		fmt.Sprintf("WITH RECURSIVE n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < %d) INSERT INTO t1 SELECT i FROM n", rows),
-		"INSERT INTO t2 SELECT c1 FROM t1")
-	w, err := m.Workspace(t.Context(), WorkspaceConfig{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer w.Close()
-	before := w.Conn.Stepped()
-	_, err = w.Run(operation(t, "INSERT INTO t1 SELECT c1 FROM t1"))
-	if got, want := describeRaw(t, pgerr.From(err)), "23505 table=t1 column=c1 constraint= side= key= 1"; got != want {
-		t.Errorf("got %s, want %s", got, want)
-	}
-	if steps := w.Conn.Stepped() - before; steps > 100*rows {
-		t.Errorf("%d steps for %d rows", steps, rows)
-	}
-	if _, err = w.Run(operation(t, "INSERT INTO t2 VALUES(0)")); pgerr.Code(err) != pgerr.ForeignKeyViolation {
-		t.Errorf("a child without a parent afterwards: %v", err)
-	}
 }

@@ -8,19 +8,12 @@ import (
 // The share of work that the functions of an entry have, in units of about a nanosecond
 // (sqlite.Conn.LimitWork). Nobody can cancel what is applied, and all wait for it. So an
 // entry that comes straight from its client may do what simple writes do; what costs more
-// is refused, runs in a workspace, where it can be canceled, and comes again as the rows that it
+// is refused, runs on its client's node, where it can be canceled, and comes again as the rows that it
 // changed. Only checks and keys of indexes are computed for these, and from version 6 on without a
 // bound. The shares are the same on every node: they are part of the log's meaning.
 const (
 	directWork    = 1 << 24
 	rehearsedWork = 1 << 28
-)
-
-// What counts as costly (Workspace.Costly), in the same units. Nothing in the log depends on
-// it.
-const (
-	costlyWork         = 10_000_000
-	workPerByteWritten = 4 // of changed pages: into the write-ahead log, from there to the file
 )
 
 // TooMuchWork is the message of an entry or operation whose functions used up their share.

@@ -64,36 +64,3 @@ func TestWorkOfAnEntryAddsUp(t *testing.T) {
 	}
 	m.want("1", "SELECT count(*) FROM t1")
 }
-
-// A workspace knows which transactions hold up those who wait for the log: by what functions
-// do, by the size of what is written, and by the number of rows.
-func TestCostlyWorkspaces(t *testing.T) {
-	m := newMachine(t)
-	m.script("CREATE TABLE t1(c1 INTEGER PRIMARY KEY, c2 ANY) STRICT")
-	for _, test := range []struct {
-		sql    string
-		times  int
-		costly bool
-	}{
-		{"INSERT INTO t1(c2) VALUES (textlen(repeat('x', 1000)))", 50, false},
-		{"INSERT INTO t1(c2) VALUES (textlen(repeat('x', 30000000)))", 1, true},
-		{"INSERT INTO t1(c2) VALUES (zeroblob(5000000))", 1, true},
-		{"INSERT INTO t1(c2) WITH RECURSIVE g(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM g WHERE i < 100000) SELECT i FROM g", 1, true},
-	} {
-		w, err := m.Workspace(t.Context(), WorkspaceConfig{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		for range test.times {
-			if _, err := w.Run(operation(t, test.sql)); err != nil {
-				t.Fatalf("%s: %v", test.sql, err)
-			}
-		}
-		if w.Costly() != test.costly {
-			t.Errorf("%s, %d times: costly is %t", test.sql, test.times, w.Costly())
-		}
-		if err := w.Close(); err != nil {
-			t.Error(err)
-		}
-	}
-}

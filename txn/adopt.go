@@ -3,62 +3,69 @@ package txn
 import (
 	"cmp"
 	"context"
-	"errors"
-	"maps"
 	"slices"
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/emit"
-	"polyreme/raftlog"
-	"polyreme/sqlfsm"
+	"polyreme/pgsql/descriptor"
+	"polyreme/pgsql/exec/storage"
+	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/types"
+	"polyreme/txn/changeset"
 	"polyreme/txn/plans"
+	"polyreme/txn/resultset"
 	"polyreme/txn/rowlocks"
-	"polyreme/txn/script"
+	"polyreme/txn/writebuffer"
 )
 
-// Changes of the schema at REPEATABLE READ
+// One snapshot, seen through the newest schema
 //
-// Where the snapshot lacks a definition that a statement needs (plans.Snapshot), the transaction is rebased on a workspace that has
-// the rows of the snapshot in the newer schema.
+// What the snapshot lacks for that is in a write buffer of its own, which lies between the snapshot and the changes of the transaction. The log
+// never gets it, and it ends with the snapshot.
 
-// seen is how a transaction sees its snapshot.
-type seen struct {
-	plans.Snapshot
-	adoption []raftlog.Operation // come first in each workspace that stands on it
-	adopted  int                 // how often these have changed
+// adoption is how a transaction sees its one state.
+type adoption struct {
+	// adopted has the tables and columns that others have made since, and the rows that are gone (obstacles.go). It is nil before the first.
+	adopted *writebuffer.Buffer
+	// emptied is plans.Snapshot.Emptied.
+	emptied []uint32
+	// evicted has the tables with rows that are gone, as they were defined for the first of these.
+	evicted map[uint32]*catalog.Relation
+	// tooNew are the tables of the write buffer that have rows from after the snapshot, although PostgreSQL would not show these.
+	tooNew []*writebuffer.Table
+}
+
+// adopting returns adoption.adopted of the transaction's state.
+func (t *Transaction) adopting() *writebuffer.Buffer {
+	if t.state.adopted == nil {
+		t.state.adopted = t.newBuffer(false)
+	}
+	return t.state.adopted
 }
 
 // snapshot returns the schema of the one state of the transaction.
-func (t *Transaction) snapshot() (s plans.Snapshot, err error) {
-	switch s = t.seen.Snapshot; {
-	case !t.repeatableRead() && t.hasWorkspace():
-		s.Catalog, err = t.stateCatalog()
-	case s.Catalog == nil:
-		s.Catalog, err = t.node.Catalogs.At(t.reader.Conn, t.reader.Schema)
-		t.seen.Catalog = s.Catalog
-	}
-	return s, err
+func (t *Transaction) snapshot() (plans.Snapshot, error) {
+	cat, err := t.catalogOf(t.state)
+	return plans.Snapshot{Catalog: cat, Emptied: t.state.emptied}, err
 }
 
 // noteEmptied looks at the tables that the transaction has locked for the first time, with the locks after the first n. Of those
 // that were truncated or rewritten since its snapshot it sees no rows.
 func (t *Transaction) noteEmptied(ctx context.Context, n int) error {
-	if t.reader == nil || !t.repeatableRead() || !t.node.Store.Changed([]uint32{catalog.PgClassOID}, t.reader.Index) {
+	if t.state == nil || !t.repeatableRead() || !t.node.Store.Changed([]uint32{catalog.PgClassOID}, t.state.Index) {
 		return nil
 	}
 	held := t.locks.Items()
 	for _, it := range held[n:] {
 		table := it.Key.Relation
-		if it.Key.Scope != locks.WholeTable || slices.Contains(t.seen.Emptied, table) || !t.node.Store.Changed([]uint32{table}, t.reader.Index) ||
+		if it.Key.Scope != locks.WholeTable || slices.Contains(t.state.emptied, table) || !t.node.Store.Changed([]uint32{table}, t.state.Index) ||
 			slices.ContainsFunc(held[:n], func(earlier locks.Item) bool { return earlier.Key == it.Key }) {
 			continue
 		}
-		if refiled, err := rowlocks.Refiled(ctx, t.node.Store, t.reader.Conn, table); err != nil {
+		if refiled, err := rowlocks.Refiled(ctx, t.node.Store, t.state.Conn, table); err != nil {
 			return err
 		} else if refiled {
-			t.seen.Snapshot = t.seen.Empty(table)
+			t.state.emptied = append(t.state.emptied, table)
 		}
 	}
 	return nil
@@ -70,30 +77,14 @@ func (t *Transaction) planForSnapshot(ctx context.Context, p *Portal) error {
 	if err != nil {
 		return err
 	}
-	if t.hasWorkspace() && t.space.adopted != t.seen.adopted { // it has adopted tables in another workspace, that of a Past
-		t.closeSpace()
-		err = t.ensureWorkspace(ctx)
-	}
-	cat := cmp.Or(s.Through, s.Catalog)
-	switch {
-	case err != nil || t.changesSchema():
-	case p.Plan.Version > cat.Version:
-		cat = p.Plan.Catalog
-	default:
-		err = t.Refresh(ctx, p, cat)
-	}
-	if err != nil {
-		return err
-	}
-	next, adopts, runs := s.For(p.Plan, cat)
-	if runs && !adopts {
-		return nil
-	} else if runs && t.repeatableRead() {
-		if err := t.adopt(ctx, next); !errors.Is(err, errNotAdopted) {
+	if !t.changesSchema() && p.Plan.Version <= s.Catalog.Version {
+		if err := t.Refresh(ctx, p, s.Catalog); err != nil {
 			return err
 		}
 	}
-	if !s.Allows(p.Plan) {
+	if s.Serves(p.Plan, t.committedUnder(p.Plan.Catalog)) {
+		return t.adopt(p.Plan.Catalog, p.Plan.Touches)
+	} else if !s.Allows(p.Plan) {
 		return errSchemaConflict()
 	}
 	if err = t.Refresh(ctx, p, s.Catalog); plans.MayBeStale(err) { // others have made it since, or it is no more what it was
@@ -102,72 +93,86 @@ func (t *Transaction) planForSnapshot(ctx context.Context, p *Portal) error {
 	return err
 }
 
-// followOnSnapshot has a transaction with DDL of its own see its snapshot through the newest schema, as far as it can.
-func (t *Transaction) followOnSnapshot(ctx context.Context) error {
+// committedUnder returns a catalog of the transaction without its own DDL.
+func (t *Transaction) committedUnder(cat *catalog.Catalog) *catalog.Catalog {
+	return cmp.Or(t.changes.Schema().Base, cat.Replicated())
+}
+
+// adopt has the snapshot show some tables as a catalog defines them.
+func (t *Transaction) adopt(cat *catalog.Catalog, tables []uint32) error {
 	s, err := t.snapshot()
-	if err != nil {
+	if cat = t.committedUnder(cat); err != nil || cat.Version <= s.Catalog.Version && s.Emptied == nil {
 		return err
 	}
-	newest, err := t.node.Catalogs.Newest(ctx)
-	for i := 0; err == nil && i < len(t.script.Steps); i++ {
-		if st := t.script.Steps[i]; st.Form == script.Statement && !st.Local() {
-			var runs bool
-			if s, _, runs = s.For(st.Plan, newest); !runs {
-				return nil
-			}
+	for i := 0; err == nil && i < len(tables); i++ {
+		switch was, is := s.Catalog.RelationByOID(tables[i]), cat.RelationByOID(tables[i]); {
+		case is == nil || !is.Stored() || is.System || t.state.adopted.Table(is.Physical).Created():
+		case s.Lacks(is):
+			_, err = t.adopting().Create(is.Physical)
+		case len(is.Columns) > len(was.Columns):
+			err = t.adoptColumns(is, is.Columns[len(was.Columns):])
 		}
-	}
-	if err == nil {
-		err = t.adopt(ctx, s)
-	}
-	if errors.Is(err, errNotAdopted) {
-		return nil
 	}
 	return err
 }
 
-// errNotAdopted tells that the old rows of a table violate a new constraint, or are too many for a new index.
-var errNotAdopted = errors.New("the snapshot cannot be adopted")
-
-// adopt rebases the transaction on a workspace in which it sees its snapshot so.
-func (t *Transaction) adopt(ctx context.Context, s plans.Snapshot) error {
-	planned, err := plan.Adopt(s.Adoptions(), t.optionsOf(ctx, s.Through, t.settings))
-	if err != nil {
-		return cmp.Or(context.Cause(ctx), errNotAdopted)
+func (t *Transaction) adoptColumns(table *catalog.Relation, added []*catalog.Column) error {
+	rows, err := t.adopting().Open(table.Physical)
+	for i := 0; err == nil && i < len(added); i++ {
+		if c := added[i]; !c.Dropped && c.Missing != catalog.MissingUnknown && !rows.Added(c.Physical) {
+			var missing types.Value
+			if missing, err = ddl.MissingValue(c); err == nil {
+				err = rows.AddField(c.Physical, missing)
+			}
+		}
 	}
-	builds := slices.DeleteFunc(slices.Clone(planned.Ops), func(op emit.Op) bool {
-		table, _ := sqlfsm.TableOID(op.Builds)
-		return s.Catalog.RelationByOID(table) == nil || slices.Contains(s.Emptied, table)
-	})
-	if large, err := t.overLargeTables(ctx, builds); err != nil || len(large) > 0 {
-		return cmp.Or(err, errNotAdopted)
-	}
-	was, old := t.seen, t.space
-	t.seen, t.space = seen{s, plans.AppendOperations(nil, planned, nil, t.script.PrivateNumber()), was.adopted + 1}, nil
-	err = t.openOwn(ctx)
-	now := t.space
-	if t.space = old; err != nil {
-		t.seen = was
-		return cmp.Or(context.Cause(ctx), errNotAdopted)
-	}
-	t.closeSpace()
-	t.space = now
-	t.script.MayWrite(slices.Collect(maps.Keys(s.Adopted))) // queries of them read the workspace
-	return t.replayOrLose(ctx)
+	return err
 }
 
-// openOwn gives the transaction a workspace with nothing of its script: on its snapshot if it has one, else on the newest state.
-func (t *Transaction) openOwn(ctx context.Context) (err error) {
-	through := t.seen.Through
-	if t.space, err = t.openSpace(ctx, t.reader); err != nil || through == nil {
+// adoptNewestRows has the snapshot show the rows that a table has in a newer state. PostgreSQL would have rewritten that table, and shows
+// these rows afterwards.
+func (t *Transaction) adoptNewestRows(ctx context.Context, newest *state, table uint32) error {
+	if !t.hasSnapshot() || newest.catalog.RelationByOID(table) == nil || !t.node.Store.Changed([]uint32{table}, t.state.Index) {
+		return nil
+	}
+	stored := descriptor.NewTable(newest.catalog.RelationByOID(table))
+	copied, err := t.adopting().Create(stored.Tree.Name)
+	if err != nil {
 		return err
 	}
-	st := &script.Step{Form: script.Check, Settings: t.settings, Catalog: through}
-	t.equipLog(st)
-	if _, err := t.run(ctx, st, t.seen.adoption); err != nil {
-		t.closeSpace()
+	if err := t.adopting().Bind(catalog.GonePhysical(table), nil); err != nil {
 		return err
 	}
-	t.space.catalog, t.space.Schema, t.space.adopted = through, raftlog.SchemaVersion(through.Version), t.seen.adopted
-	return nil
+	return resultset.Source{Reader: newest.Reader}.Read(func(trees storage.Snapshot) error {
+		rows, err := stored.Open(trees)
+		if err != nil {
+			return err
+		}
+		fields := copied.Fields(stored.Names)
+		return rows.Each(func(rowid int64, row []types.Value) error {
+			if err := context.Cause(ctx); err != nil {
+				return err
+			}
+			return copied.Insert(&writebuffer.Change{RowID: rowid, Fields: fields, Values: row})
+		})
+	})
+}
+
+// noteRewritten comes before a table is bound to the rows that DDL has made of its newest ones. Where PostgreSQL would have
+// rewritten the table, too, it shows these rows.
+func (t *Transaction) noteRewritten(p *plans.Plan, r changeset.Rewritten) {
+	table := r.Table.Relation
+	if !t.hasSnapshot() || table.IsTemporary() || slices.Contains(p.Refiled, table.OID) {
+		return
+	}
+	if old := t.changes.Table(table); slices.Contains(t.state.tooNew, old) || !old.Created() && t.node.Store.Changed([]uint32{table.OID}, t.state.Index) {
+		t.state.tooNew = append(t.state.tooNew, r.Rows)
+	}
+}
+
+// showsTooNew tells whether a statement would search one of these tables.
+func (v view) showsTooNew(p *plans.Plan) bool {
+	return v.state.tooNew != nil && !p.InsertsValues() && slices.ContainsFunc(p.ReadsRelations, func(table uint32) bool {
+		return slices.Contains(v.state.tooNew, v.at.rows.Table(catalog.TablePhysical(table)))
+	})
 }

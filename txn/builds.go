@@ -9,7 +9,7 @@ import (
 	"polyreme/service/sweep"
 	"polyreme/sqlfsm"
 	"polyreme/txn/bulk"
-	"polyreme/txn/script"
+	"polyreme/txn/rowlocks"
 )
 
 // What package bulk needs of a transaction
@@ -47,7 +47,7 @@ func (l buildLog) Apply(ctx context.Context, e *raftlog.Entry) (result raftlog.R
 	case result.Status == raftlog.Failed:
 		err = result.Err
 	case result.Status == raftlog.SchemaChanged, result.Status == raftlog.ResultLost:
-		err = script.Conflict(nil)
+		err = rowlocks.ErrUpdated()
 	default:
 		err = cmp.Or(context.Cause(ctx), result.Unexpected())
 	}

@@ -7,7 +7,6 @@ import (
 	"polyreme/locks"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm"
 	"polyreme/txn/rowlocks"
 )
 
@@ -51,22 +50,22 @@ func (t *Transaction) changeByKey(ctx context.Context, p *Portal) (raftlog.State
 
 // tryByKey runs the write on the state that its portal has. asked is for firstLook.
 func (t *Transaction) tryByKey(ctx context.Context, p *Portal, asked bool) (raftlog.StatementResult, error) {
-	look, held := firstLook{state: t.space.Index, heir: (asked || !p.Plan.Conditional) && t.mayInherit(p.Plan), asked: asked}, len(t.locks.Items())
+	look, held := firstLook{state: t.state.Index, heir: (asked || !p.Plan.Conditional) && t.mayInherit(p.Plan), asked: asked}, len(t.locks.Items())
 	p.byKey = &look
 	result, failure := t.runModify(ctx, p)
-	if p.byKey = nil; look.grant.Inherited != nil && t.hasWorkspace() {
+	if p.byKey = nil; look.grant.Inherited != nil {
 		return t.inherit(ctx, p, &look)
 	} else if failure == nil && result.Changed == 1 && look.grant.Waited {
 		t.hot.awaited = append(t.hot.awaited, look.row)
 	}
 	missed := failure == nil && result.Changed == 0 || dependsOnData(failure) && !look.found
-	if !missed || !t.hasWorkspace() || look.began(p) != 0 {
+	if !missed || t.state == nil || look.began(p) != 0 {
 		return result, failure
 	}
 	stale, err := t.behind(ctx, p.Plan)
 	if err != nil {
 		return result, err
-	} else if !stale && t.space.Index <= look.state {
+	} else if !stale && t.state.Index <= look.state {
 		return result, failure
 	}
 	t.locks.Cut(held)
@@ -100,5 +99,5 @@ func (l *firstLook) note(rows []rowlocks.Row, g locks.Grant) {
 func dependsOnData(failure error) bool {
 	code := pgerr.Code(failure)
 	byPolicy := code == pgerr.InsufficientPrivilege
-	return byPolicy || len(code) == 5 && code[0] == '2' && !sqlfsm.RowDiffers(failure)
+	return byPolicy || len(code) == 5 && code[0] == '2'
 }

@@ -1,11 +1,9 @@
 package txn
 
 import (
-	"cmp"
 	"context"
 
 	"polyreme/pgsql/plan"
-	"polyreme/pgwire/pgerr"
 )
 
 // Functions that statements call
@@ -14,7 +12,7 @@ import (
 // the statement around it, it runs before that one, which has the result as a parameter
 // (plan.Call): so it may wait for locks, and give the transaction another state. The log never
 // has a call. Others run while the query computes a row. What the client keeps about that is put aside
-// for them (Amid). The query keeps its workspace if the transaction gets another one meanwhile.
+// for them (Amid). The query keeps its state if the transaction gets another one meanwhile.
 
 // callFirst runs the functions whose results the statement of p has as parameters.
 func (c *Client) callFirst(ctx context.Context, p *Portal) (err error) {
@@ -43,17 +41,8 @@ func (c *Client) Amid(f func(ctx context.Context) error) error {
 
 // Within is Amid for a caller that has the context.
 func (c *Client) Within(f func() error) error {
-	var s *space
-	if c.tx != nil && c.stepping != nil {
-		s = c.tx.spaceOf(c.stepping)
-	}
 	defer c.aside()()
-	err := f()
-	if err == nil && s != nil && s.lost {
-		err = pgerr.New(pgerr.SerializationFailure, "the state of the transaction was lost while a query called a function").
-			WithHint("The transaction might succeed if retried.")
-	}
-	return err
+	return f()
 }
 
 // aside puts the query that computes a row aside for other statements, if there is one. back returns to it.
@@ -62,16 +51,13 @@ func (c *Client) aside() (back func()) {
 	if q == nil {
 		return func() {}
 	}
-	s := &space{}
-	if c.tx != nil {
-		s = cmp.Or(c.tx.spaceOf(q), s)
-	}
+
 	_, resume := c.watcher.Pause()
-	envBack, under := q.Env.Aside(), s.under
+	envBack := q.Env.Aside()
 	c.stepping = nil
 	return func() {
 		envBack()
-		c.stepping, c.advisory.Leased, s.under = q, leased, under
+		c.stepping, c.advisory.Leased = q, leased
 		resume()
 	}
 }

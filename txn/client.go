@@ -12,6 +12,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -24,7 +25,7 @@ import (
 	"polyreme/service/xactid"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/spill"
-	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/changeset"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
 	"polyreme/txn/tablewriter"
@@ -76,7 +77,6 @@ type Node struct {
 	Exports    Exports
 	Sizes      cumulative.Sizes
 	LockWaits  *cumulative.Histogram
-	Replayed   *atomic.Uint64 // cumulative.Traffic.Replayed
 	Inherited  *atomic.Uint64 // cumulative.Traffic.Inherited
 	Probes     Probes
 }
@@ -100,6 +100,10 @@ type Host interface {
 	CallFirst(ctx context.Context, p *Portal) error
 	// Modify runs a write that has a plan.Modify in the transaction.
 	Modify(ctx context.Context, p *Portal) (raftlog.StatementResult, error)
+	// Scanning calls scan, which runs a query for the DDL of p. Its functions run as a role, unless that is 0.
+	Scanning(p *Portal, role uint32, scan func() error) error
+	// AlterLargeObjects changes the rows of some, for DDL.
+	AlterLargeObjects(ctx context.Context, c ddl.LargeObjectChange) error
 	// Audit is told that a query, a write or a COPY FROM begins, if the settings ask for an audit log.
 	Audit(p *plans.Plan)
 	// Redacted returns the beginning of a statement without its strings, which may be passwords.
@@ -137,31 +141,33 @@ type Client struct {
 	// that it keeps writers from.
 	admitted raftlog.Index
 	lockedAt map[uint32]lockedTable
-	// ctids has the tables whose ctids its transaction has named, by their OIDs.
-	ctids map[uint32]shownCtids
+	// ctids has the tables whose ctids its transaction has named, with the state in which it first did.
+	ctids map[uint32]raftlog.Index
 
-	tx             *Transaction    // in progress, or nil
-	origin         *raftlog.Origin // SetOrigin
-	advisory       advisorylock.Session
-	temporary      temporary
-	locals         locals
-	drawn          sessionValues
-	oids           catalog.OIDs // for the objects that it makes
-	roleOIDs       catalog.OIDs // reserved by numberRole
-	rolesMade      uint32
-	functions      catalogFunctions
-	formulas       formulaEnv
-	foreignKeys    tablewriter.ForeignKeys
-	hasher         sqlfsm.RowHasher
-	watcher        sqlite.Watcher
-	stepping       *resultset.Query // that computes a row now, unless it has been put aside
-	pinned         *resultset.Query // on whose state the queries of a STABLE function run, or nil
-	spill, changes spill.Space      // Space and ownSpace
-	building       atomic.Pointer[BuildProgress]
-	shownXact      atomic.Int64 // Transaction.xact, for other goroutines
-	proposing      atomic.Bool
-	usage          cumulative.Pending
-	use            func(*sqlite.Usage) // counts there
+	tx               *Transaction    // in progress, or nil
+	origin           *raftlog.Origin // SetOrigin
+	advisory         advisorylock.Session
+	temporary        temporary
+	locals           locals
+	drawn            sessionValues
+	oids             catalog.OIDs // for the objects that it makes
+	roleOIDs         catalog.OIDs // reserved by numberRole
+	rolesMade        uint32
+	functions        catalogFunctions
+	formulas         formulaEnv
+	buffers          changeset.Session
+	descriptors      descriptors
+	foreignKeys      tablewriter.ForeignKeys
+	hasher           sqlfsm.RowHasher
+	watcher          sqlfsm.Watcher
+	stepping         *resultset.Query // that computes a row now, unless it has been put aside
+	pinned           *resultset.Query // on whose state the queries of a STABLE function run, or nil
+	spill, unlimited spill.Space      // Space and ownSpace
+	building         atomic.Pointer[BuildProgress]
+	shownXact        atomic.Int64 // Transaction.xact, for other goroutines
+	proposing        atomic.Bool
+	usage            cumulative.Pending
+	use              func(*sqlfsm.Usage) // counts there
 }
 
 // NewClient returns a client that begins with some settings.
@@ -172,7 +178,8 @@ func NewClient(node *Node, host Host, pid uint32, state *settings.State, listene
 		node: node, host: host, pid: pid, random: rand.NewChaCha8(seed), listener: listener, settings: state, base: state,
 		locks: node.Locks.NewHolder(pid), lockedAt: map[uint32]lockedTable{}, drawn: sessionValues{values: map[uint32]int64{}},
 	}
-	c.ctids = map[uint32]shownCtids{}
+	c.ctids = map[uint32]raftlog.Index{}
+	c.buffers.NewBuffer = c.newBuffer
 	c.use, c.locals.pins = c.usage.Use, node.Locks.NewHolder(pid)
 	c.advisory = advisorylock.Session{Client: advisoryClient{c}, Holders: node.Advisory, PID: int64(pid)}
 	return c
@@ -207,6 +214,8 @@ func (c *Client) Idle() {
 	if c.node.Values.Finish(&c.drawn.statement); c.tx == nil {
 		c.unlock(0)
 		c.Use(c.base, c.base)
+	} else {
+		c.tx.dropState()
 	}
 }
 

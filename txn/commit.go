@@ -2,6 +2,7 @@ package txn
 
 import (
 	"context"
+	"slices"
 
 	"polyreme/locks"
 	"polyreme/pgsql/plan"
@@ -9,7 +10,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/notify"
 	"polyreme/txn/plans"
-	"polyreme/txn/script"
+	"polyreme/txn/rowlocks"
 )
 
 // CommitImplicit ends a transaction that has no COMMIT of its own.
@@ -32,7 +33,7 @@ func (c *Client) Commit(ctx context.Context) error {
 		listening, err = c.prepareListening(ctx, t.listens)
 	}
 	if err == nil {
-		commit := t.commitScript
+		commit := t.commitChanges
 		if len(t.held) > 0 {
 			commit = t.commitHeld
 		}
@@ -67,16 +68,16 @@ func (t *Transaction) beforeCommit(ctx context.Context) (err error) {
 	return err
 }
 
-// commitScript commits a transaction whose client has been shown the results of all statements.
-func (t *Transaction) commitScript(ctx context.Context) error { return t.inspected(ctx, t.logScript) }
+// commitChanges commits a transaction whose client has been shown the results of all statements.
+func (t *Transaction) commitChanges(ctx context.Context) error { return t.inspected(ctx, t.logChanges) }
 
-// logScript has the log take the script.
-func (t *Transaction) logScript(ctx context.Context) error {
-	if !t.script.Writes() {
+// logChanges has the log take the changes.
+func (t *Transaction) logChanges(ctx context.Context) error {
+	if !t.changes.Writes() {
 		if t.xact == 0 {
 			return nil
 		}
-		t.script.Cut(0) // the entry only gives its id an outcome: what it read was one state
+		t.reads.cut(0) // the entry only gives its id an outcome: what it read was one state
 	}
 	if err := t.beforeEntry(ctx); err != nil {
 		return err
@@ -96,7 +97,7 @@ func (t *Transaction) logScript(ctx context.Context) error {
 			if t.changesSchema() { // Such transactions take turns, since each commit may outdate the entries of the others.
 				t.lockIfPossible(ctx, []locks.Item{locks.OnTurn(0)})
 			}
-			err = t.rebaseOnNewest(ctx)
+			err = t.followNewest(ctx)
 		case result.Status == raftlog.Outdated && result.Statement >= len(t.lockConditions()):
 		case result.Status == raftlog.Conflict && len(t.hot.unconfirmed) > 0:
 			err = t.confirm(ctx)
@@ -112,12 +113,12 @@ func (t *Transaction) logScript(ctx context.Context) error {
 	if result.Status == raftlog.SchemaChanged {
 		return errSchemaConflict()
 	}
-	return script.Conflict(nil)
+	return rowlocks.ErrUpdated()
 }
 
 // beforeEntry takes the locks that the entry needs on its way.
 func (t *Transaction) beforeEntry(ctx context.Context) error {
-	if !t.script.Writes() {
+	if !t.changes.Writes() {
 		return nil
 	}
 	if t.xact != 0 { // The log's refusal would be the outcome of its id.
@@ -126,10 +127,8 @@ func (t *Transaction) beforeEntry(ctx context.Context) error {
 		}
 	}
 	t.stopIdleTimer()
-	for _, st := range t.script.Steps {
-		if len(st.Unlisted) > 0 {
-			t.lockIfPossible(ctx, st.Unlisted)
-		}
+	if len(t.changes.Unlisted) > 0 {
+		t.lockIfPossible(ctx, t.changes.Unlisted)
 	}
 	if err := t.replaceTables(ctx); err != nil {
 		return err
@@ -139,7 +138,7 @@ func (t *Transaction) beforeEntry(ctx context.Context) error {
 
 // lockForCommit waits for large commits that are replacing one of the written tables, and for SERIALIZABLE readers of these tables.
 func (t *Transaction) lockForCommit(ctx context.Context) error {
-	tables := t.script.Written()
+	tables := t.changes.Written()
 	if err := t.lockCommitting(ctx, tables...); err != nil {
 		return err
 	}
@@ -155,50 +154,48 @@ func (c *Client) lockCommitting(ctx context.Context, tables ...uint32) error {
 	return err
 }
 
+// followNewest is followOthers for all DDL that was acknowledged before the call.
+func (t *Transaction) followNewest(ctx context.Context) error {
+	if err := t.catchUp(ctx); err != nil {
+		return err
+	}
+	return t.followOthers(ctx)
+}
+
 // explainConflict finds out why the log has refused the rows of the transaction: a key that somebody took
 // without a lock is a violation like any other.
 func (t *Transaction) explainConflict(ctx context.Context, result *raftlog.Result) error {
-	if err := t.rebaseOnNewest(ctx); err != nil && pgerr.Code(err)[:1] != "5" {
+	if t.yields { // Its statements run again.
+		return t.refusal(result)
+	}
+	err := t.followNewest(ctx)
+	if err == nil {
+		err = t.recheckOnNewest(ctx)
+	}
+	if err == nil {
+		err = t.checkUnlocked(ctx, t.changes.Written(), true)
+	}
+	if err != nil && pgerr.Code(err)[:1] != "5" {
 		return err
-	} else if err == nil {
-		if err := t.checkAsApply(ctx); err != nil {
-			return err
-		}
 	}
 	return t.refusal(result)
 }
 
-// checkAsApply checks the foreign keys of a workspace that has the newest state, as apply does. They hold unless locks were lost.
-func (t *Transaction) checkAsApply(ctx context.Context) error {
-	raw := t.space.CheckConstraints()
-	if pgerr.Code(raw) != pgerr.ForeignKeyViolation {
-		return raw
-	}
-	cat, err := t.Catalog(ctx)
-	if err != nil {
-		return err
-	}
-	return t.overlooked(plan.TranslateError(cat, nil, pgerr.From(raw), plans.RawValues, t.ValueEnv(cat)), raw)
-}
-
 // refusal is the error for an entry that the log has not taken.
 func (t *Transaction) refusal(result *raftlog.Result) error {
-	st := t.script.Numbered(result.Statement)
 	switch result.Status {
 	case raftlog.Conflict:
-		return script.ConflictError{Client: result.Err}
-	case raftlog.Outdated: // a fault has taken the lock of a table
-		return script.Conflict(nil)
-	case raftlog.TooCostly: // others have given it more to do than it had in the workspace
-		return script.Conflict(st)
+		return rowlocks.ConflictError{Client: result.Err}
+	case raftlog.Outdated, raftlog.TooCostly: // A fault has taken the lock of a table, or others have given a query more to do.
+		return rowlocks.ErrUpdated()
 	case raftlog.Failed:
-		if st == nil && len(t.script.Steps) > 0 {
-			st = t.script.Steps[len(t.script.Steps)-1]
+		for _, st := range slices.Backward(t.changes.Statements) {
+			if st.Number <= result.Statement {
+				return t.translate(st.Plan, result.Err)
+			}
 		}
-		if st != nil {
-			return t.translate(st.Plan, result.Err)
-		}
-		return result.Err
+		cat := t.node.Catalogs.Last()
+		return plan.TranslateError(cat, nil, result.Err, plans.RawValues, t.ValueEnv(cat))
 	}
 	return result.Unexpected()
 }

@@ -1,20 +1,23 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"maps"
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/raftlog"
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/types"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
-	"polyreme/txn/script"
+	"polyreme/txn/tablewriter"
 )
 
 // The events of a deferred constraint wait (pending.go), and are the last statements before COMMIT. Apply checks the foreign keys of row
-// changes at the end of the entry in any case. DEFERRED is also an operation of the transaction, which has it do the same for DDL.
+// changes at the end of the entry in any case.
 
 // constraints says when those of a transaction are checked. A copy stays as it is.
 type constraints struct {
@@ -31,19 +34,19 @@ func (t *Transaction) Deferred(k *catalog.Constraint) bool {
 	return k.Deferrable && (t.constraints.all == ast.On || t.constraints.all == ast.Unset && k.Deferred)
 }
 
-// Claimant returns what makes the claims of a write that the executor runs, for the workspace of the moment.
-func (t *Transaction) Claimant(p *plans.Plan) rowlocks.Claimant {
-	return rowlocks.Claimant{Scope: t.scope(p), Lock: t.lockRows}
+// Claimant returns what makes the claims of a write that the executor runs.
+func (t *Transaction) Claimant(ctx context.Context, p *plans.Plan) rowlocks.Claimant {
+	return rowlocks.Claimant{Scope: t.scope(p), Env: t.FormulaEnv(ctx, p.Catalog), Lock: t.lockRows}
 }
 
-// Await waits as some locks say that nobody keeps. The workspace may have been lost since they were found.
+// Await waits as some locks say that nobody keeps.
 func (t *Transaction) Await(ctx context.Context, waits []locks.Item) error {
 	_, err := t.lockRows(ctx, locks.Request{Items: waits})
 	return err
 }
 
-// SetConstraints is SET CONSTRAINTS, the statement of p, for some constraints or, without any, for all.
-func (t *Transaction) SetConstraints(ctx context.Context, p *Portal, some []uint32, deferred bool) error {
+// SetConstraints is SET CONSTRAINTS for some constraints or, without any, for all.
+func (t *Transaction) SetConstraints(ctx context.Context, some []uint32, deferred bool) error {
 	c := &t.constraints
 	named := map[uint32]bool{}
 	switch {
@@ -60,19 +63,62 @@ func (t *Transaction) SetConstraints(ctx context.Context, p *Portal, some []uint
 	if c.named = named; !deferred {
 		return t.fireDeferred(ctx, t.Deferred)
 	}
-	if !t.hasWorkspace() {
-		if err := t.freshen(ctx); err != nil {
-			return err
-		}
-	}
-	if err := t.ensureWorkspace(ctx); err != nil {
-		return err
-	}
-	st := t.step(p, script.Check)
-	st.Operations = []raftlog.Operation{{Kind: raftlog.OpDefer, Statement: st.Number, Read: true}}
-	if _, err := t.run(ctx, st, st.Operations); err != nil {
-		return err
-	}
-	t.script.Push(st)
 	return nil
+}
+
+// Assert has the log run the query of a constraint that apply does not know, for so many sets of parameters. While locks hold, it finds nothing.
+func (t *Transaction) Assert(query *plans.Plan, params []types.Value, sets int) error {
+	return t.changes.Assert(query, t.settings, params, sets)
+}
+
+// FindConflict looks for two rows that violate an EXCLUDE constraint or a deferrable key in the newest state, and of which one has one of some keys.
+// It tells how many keys come before that one. A key may be nil.
+func (t *Transaction) FindConflict(ctx context.Context, index *descriptor.Index, keys [][]types.Value) (sound int, c *descriptor.Conflict, err error) {
+	err = t.readConstraint(ctx, []uint32{index.Definition.Table}, func(s tablewriter.State) error {
+		rivals, err := index.Excluder(cmp.Or(s.Newest, s.Own), t.FormulaEnv(ctx, s.Catalog))
+		for ; err == nil && sound < len(keys); sound++ {
+			if keys[sound] == nil {
+				continue
+			}
+			if c, err = rivals.Find(rivals.Stored(keys[sound])); c != nil {
+				break
+			}
+		}
+		return err
+	})
+	return sound, c, err
+}
+
+// FindDangling is FindConflict for one end of a foreign key. unseen tells that the snapshot of the transaction does not show the violation.
+func (t *Transaction) FindDangling(ctx context.Context, k *plan.Reference, tables []uint32, keys [][]types.Value) (sound int, unseen bool, err error) {
+	err = t.readConstraint(ctx, tables, func(s tablewriter.State) error {
+		t.foreignKeys.Use(s.Catalog)
+		key := t.foreignKeys.Find(k.Constraint.OID)
+		if key == nil {
+			sound = len(keys)
+			return nil
+		}
+		own, newest := tablewriter.NewValidator(ctx, s.Own, key), tablewriter.NewValidator(ctx, s.Newest, key)
+		for ; sound < len(keys); sound++ {
+			dangles, err := own.Dangles(keys[sound], k.Referenced)
+			if unseen = !dangles && err == nil && s.Newest != nil; unseen {
+				dangles, err = newest.Dangles(keys[sound], k.Referenced)
+			}
+			if dangles || err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return sound, unseen, err
+}
+
+// readConstraint gives read a state in which some tables have all that was acknowledged before the statement.
+func (t *Transaction) readConstraint(ctx context.Context, tables []uint32, read func(tablewriter.State) error) error {
+	defer t.aside()()
+	host := t.newWriterHost(nil)
+	if err := host.CatchUp(ctx); err != nil {
+		return err
+	}
+	return host.Read(ctx, tables, read)
 }

@@ -1,14 +1,16 @@
 package txn
 
 import (
-	"polyreme/pgsql/builtin"
+	"slices"
+
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/settings"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/replay"
 	"polyreme/sqlfsm/spill"
-	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/plans"
+	"polyreme/txn/resultset"
 )
 
 // crew gives a parallel query its workers. It implements exec.Crew.
@@ -16,16 +18,21 @@ import (
 // The functions of a worker know the settings and the catalog, which are immutable, and nothing of the client. That is what those
 // of a log entry know, and the planner lets no statement that asks for more have workers.
 type crew struct {
-	client     *Client
-	conn       *sqlite.Conn // of the leader
-	env        *builtin.Env // likewise
+	client *Client
+	leader *sqlfsm.Reader
+	// alone tells that the query reads a write buffer, which belongs to one goroutine.
+	alone      bool
 	catalog    *catalog.Catalog
 	settings   *settings.State
 	processors *sqlfsm.Processors
 }
 
-func (c *Client) newCrew(cat *catalog.Catalog, conn *sqlite.Conn, env *builtin.Env) *crew {
-	return &crew{c, conn, env, cat, c.settings.WithTemporary(c.temporary.schema()), c.node.Store.Processors()}
+func (c *Client) newCrew(p *plans.Plan, source resultset.Source) *crew {
+	alone := slices.ContainsFunc(p.ReadsRelations, func(oid uint32) bool {
+		table := p.Catalog.RelationByOID(oid)
+		return table != nil && source.Changes.Changes(table.Physical)
+	})
+	return &crew{c, source.Reader, alone, p.Catalog, c.settings.WithTemporary(c.temporary.schema()), c.node.Store.Processors()}
 }
 
 // Processors implements exec.Crew.
@@ -33,7 +40,10 @@ func (c *crew) Processors() int { return c.processors.Count() }
 
 // Hire implements exec.Crew.
 func (c *crew) Hire() *exec.Worker {
-	reader := c.client.node.Store.Worker(c.conn)
+	if c.alone {
+		return nil
+	}
+	reader := c.client.node.Store.Worker(c.leader.Conn)
 	if reader == nil {
 		return nil
 	}
@@ -42,11 +52,11 @@ func (c *crew) Hire() *exec.Worker {
 		reader.Release()
 		return nil
 	}
-	own := c.env.SpillSpace()
+	own := c.leader.Env.SpillSpace()
 	space := &spill.Space{Dir: own.Dir, Encrypted: own.Encrypted, SortBytes: own.SortBytes, HashBytes: own.HashBytes, LimitBytes: own.LimitBytes}
 	env := reader.Env
-	env.SetTypes(c.env.Types)
-	env.Format, env.StatementTime, env.Session = c.env.Format, c.env.StatementTime, replay.Session(c.settings)
+	env.SetTypes(c.leader.Env.Types)
+	env.Format, env.StatementTime, env.Session = c.leader.Env.Format, c.leader.Env.StatementTime, replay.Session(c.settings)
 	env.Catalog = replay.Catalog(env, func() *catalog.Catalog { return c.catalog })
 	env.SpillTo(space)
 	return &exec.Worker{Snapshot: reading, Env: env, Dismiss: func() {

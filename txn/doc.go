@@ -1,47 +1,51 @@
 // Package txn runs the transactions of a client. It knows no wire: the session (package
 // session) hands it statements that are planned, and it returns rows, results and errors.
 //
-// # How a write runs
+// A transaction is a snapshot and a write buffer. A snapshot, which the code calls a state, has what others had committed up to
+// some entry of the log. At READ COMMITTED each statement takes its own. The buffer has the rows that the
+// transaction has changed. A query reads the two through cursors that merge them, and COMMIT sends what the buffer has to the Raft log. So
+// each change is computed once, and what the client has seen is what is stored.
 //
-// A statement runs once, on the client's node, under the locks that PostgreSQL would take. The log has
-// the rows that it changed (row-based logging). Every statement is admitted first: it takes the locks
-// of its tables, and is planned again if it had to wait for DDL (Client.Admit). Then a write goes one of
-// two ways (Client.writeWay):
+// # One UPDATE
 //
-// By the executor (modify.go). The transaction has a workspace: a private, writable view of one state of the database.
-// The write's query finds its rows there, and asks the leader for their locks, many in one message (locker.go). Mostly the answer
-// is that nobody has touched them since that state. Otherwise, after any wait, the transaction is rebased:
-// it puts its own row changes on the newest state (replay.go).
-// The query stays on the old state, and computes only the changed rows again. That is
-// PostgreSQL's READ COMMITTED (manual, 13.2.1). A transaction that keeps one snapshot stays on it, and fails if the rows have changed (validate.go).
-// The host fires the triggers and follows the foreign keys. It holds the changed rows back until they are many or a statement
-// could see them (unwritten.go). Then the table writer locks their new keys and the rows that they refer to, in one message, and
-// decides on them (rows.go, package tablewriter). The workspace stores the changes, and the script keeps them for the log (writerhost.go).
-// The rows of COPY and of CREATE TABLE AS go through the table writer, too.
+// A client at READ COMMITTED sends BEGIN, UPDATE account SET n = n + 1 WHERE owner = 'x', and COMMIT.
 //
-// Straight to the log (straight.go). A simple write names its rows by key or VALUES, and the schema adds nothing to it that
-// SQLite cannot do. One outside of a block that asks nothing of its session is held until its transaction ends and then runs on every node
-// (statement-based logging), which saves a round trip. It does not know its rows, so it goes this way only
-// while nobody locks any of its table; otherwise, or if it turns out costly, it goes to the
-// executor after all. DDL, TRUNCATE and writes to system tables
-// are always logged as statements, under their table locks. What DDL would do for each row
-// of a large table is done before that, on the client's node (ahead.go).
+//  1. The statement is admitted: it takes the lock of its table, and is planned again if it had to wait for DDL (Client.Admit).
+//  2. The transaction takes a state of this node that has all commits which were acknowledged before the statement (state.go).
+//  3. The executor finds the rows in a view: that state, with the buffer as it is at this moment (query.go). What is written later never
+//     shows in that view.
+//  4. The statement asks the leader for the locks of these rows, many in one message (locker.go). The answer tells whether others may have
+//     changed them since the state. If so, the locked rows are read from a newer state, and the condition and the new values are computed
+//     again for those that differ. A transaction that keeps one snapshot fails with 40001 instead.
+//  5. The session fires the BEFORE triggers and tests the checks. It gathers the rows into a batch, which ends early if the statement
+//     of a trigger could see them (unwritten.go).
+//  6. The table writer locks the new unique keys and the rows that foreign keys refer to. It searches for both in the buffer and in a state
+//     with all commits of the last holders of these locks, and reports any violation (package tablewriter, writerhost.go).
+//  7. The buffer gets a version of each row, with the changed columns and a hash of the old row (packages changeset and writebuffer). The
+//     AFTER triggers fire, the client is answered, and the transaction lets its state go.
+//  8. COMMIT encodes the buffer as one entry of the log (entry.go). Each node applies that entry to its SQLite file, and the locks end.
 //
-// COMMIT makes one entry of the script of the transaction, and one function reads the result
-// (commit.go). While locks hold, the entry applies. Where a fault has taken them, its conditions refuse it:
-// each changed row must be as it was found, each table must have the definition that it had, and a table
-// that was locked against writers must be unchanged. The entry also has the queries of the constraints that
-// SQLite lacks (Transaction.Assert); the rows that they are about are protected by claims (rowlocks.Claimant).
+// While the locks hold, the entry applies. But a fault may take locks away, so the entry has conditions, which apply tests: each changed row must have its hash,
+// keys must be free, each table must have the definition that it had, and a table that was locked against writers must be unchanged
+// (commit.go). A savepoint is a position in the buffer, and ROLLBACK TO marks all after that position as dead.
 //
-// A large transaction runs in the same ways, with its pages, its row changes and its deferred events in temporary files (spill.go,
-// pending.go). Its COMMIT sends the tables that it has changed much ahead of the entry, whole (replace.go), and of others the many
-// rows (patch.go). All of that, the keys of new indexes, and row changes for which an entry has no room, travel by package bulk.
+// # Other statements
 //
-// DDL is planned once. Later statements and COMMIT lay its edits over the newest catalog (schema.go).
+// INSERT, DELETE, MERGE, COPY and CREATE TABLE AS run as UPDATE does.
 //
-// SERIALIZABLE adds that what was read must be unchanged, too (serializable.go).
+// DDL is an edit of the catalog in memory, which later statements and COMMIT lay over the newest catalog (schema.go). Queries of the
+// executor validate and rewrite its tables, once (ddl.go). Package catalogrows shows the edits to queries of the system catalogs.
 //
-// What a transaction does to temporary tables stays with its session (local.go, needs.go).
+// Outside of a block, a write that names its rows by key or VALUES and fires no trigger takes another way, and so does DDL that reads no
+// rows: its statement goes straight to the log, and runs on every node (straight.go).
+//
+// The buffer of a large transaction goes on in temporary files. Its COMMIT sends the tables that it has changed much ahead of the entry,
+// whole (replace.go), and of other tables the changed rows (patch.go). Both travel by package bulk, as the keys of new indexes do.
+//
+// Above READ COMMITTED the first state stays, and is seen through the newest schema (adopt.go). SERIALIZABLE adds that all that was
+// read must be unchanged at COMMIT (serializable.go).
+//
+// The rows of temporary tables are in a buffer of the session, which the log never gets (local.go).
 //
 // Tests compare what a transaction sees when COMMIT begins with what the log stores (probes.go).
 //
@@ -49,18 +53,12 @@
 //
 // The first row that fits counts (Client.queryWay):
 //
-//	in a STABLE function that a query calls         readPinned     on the state of that query
-//	FOR UPDATE and its kin, also in a sub-query     readLocked     in the workspace; it locks rows as they are asked for
-//	SERIALIZABLE, in a transaction that may write   readValidated  in the workspace; COMMIT checks it
-//	of tables that the transaction has changed      readWorkspace  in the workspace
-//	of local temporary tables                       readWorkspace  in the workspace
+//	in a STABLE function that a query calls         readPinned     on the view of that query
+//	FOR UPDATE and its kin, also in a sub-query     readLocked     with the buffer; it locks rows as they are asked for
+//	SERIALIZABLE, in a transaction that may write   readValidated  with the buffer; COMMIT checks it
+//	of changed or local temporary tables            readOwn        with the buffer
 //	above READ COMMITTED                            readSnapshot   on the transaction's one state
 //	all others                                      readNewest     on a state as new as the consistency level asks
-//
-// At READ COMMITTED the workspace may be older than a statement. The transaction is rebased then (state.go).
-//
-// A query keeps the workspace that it began in, and never sees what is written later. So before a write to a table that an open
-// query may still read, the transaction leaves the workspace to that query, and runs its script again in another.
 //
 // # The life of a transaction
 //
@@ -84,8 +82,7 @@
 //  2. A statement is planned for the catalog that the data it touches has: reads check the
 //     schema version of their snapshot, writes carry it as dependencies. A plan that is out of
 //     date is made again. An old snapshot is seen through the newest schema (adopt.go).
-//  3. What runs in a workspace is given its environment with it (environment.go).
-//  4. A workspace has all steps of the script and all savepoints, or is not used before they
-//     are there (Transaction.ensureWorkspace).
+//  3. A change is in the buffer and nowhere else. A newer state costs the same however many changes there are.
+//  4. The transaction has the lock of each stored row that its buffer replaces, so every later state has that row unchanged.
 //  5. Everything a transaction holds is released at its end, at the latest by Client.Close.
 package txn

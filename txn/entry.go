@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -13,13 +14,13 @@ import (
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/txn/bulk"
+	"polyreme/txn/changeset"
 	"polyreme/txn/rowlocks"
-	"polyreme/txn/script"
 )
 
 // send has the log decide the transaction as it is now.
 func (t *Transaction) send(ctx context.Context) (result raftlog.Result, err error) {
-	if !t.script.Writes() && t.xact == 0 { // DROP … IF EXISTS of nothing
+	if !t.changes.Writes() && t.xact == 0 { // DROP … IF EXISTS of nothing
 		return raftlog.Result{Status: raftlog.Applied}, nil
 	}
 	if result, err = t.proposeUnderLocks(ctx); err != nil {
@@ -51,7 +52,7 @@ func nameIsTaken(e *pgerr.Error) bool {
 }
 
 // errLocksLost refuses the entry of a transaction that has lost locks.
-var errLocksLost = script.ConflictError{Client: rowlocks.ErrLost()}
+var errLocksLost = rowlocks.ConflictError{Client: rowlocks.ErrLost()}
 
 // proposeUnderLocks proposes the entry on the condition that the leader has not gone on without this node. Where it has,
 // the node hands in its locks, and the entry goes again unless others have got those of the transaction.
@@ -67,7 +68,7 @@ func (t *Transaction) proposeUnderLocks(ctx context.Context) (result raftlog.Res
 			return result, err
 		}
 		last := len(e.Unchanged)
-		if len(t.locks.Items()) > 0 && t.script.Writes() {
+		if len(t.locks.Items()) > 0 && t.changes.Writes() {
 			e.Unchanged = append(e.Unchanged, standing)
 		}
 		if len(t.held) > 0 && e.SizeMax() > raftlog.EntryBytesMax { // statements cannot be split, but the rows that they change can
@@ -88,15 +89,12 @@ func (t *Transaction) proposeUnderLocks(ctx context.Context) (result raftlog.Res
 
 // entry makes the log entry of the transaction. One that only read has none but for its id.
 func (t *Transaction) entry(ctx context.Context, overflow *bulk.Overflow) (_ *raftlog.Entry, err error) {
-	s := t.script.ForLog()
+	s := &t.changes
 	if !s.Writes() {
-		return &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: s.Ending}, nil
+		return &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: t.ending}, nil
 	}
-	e := &raftlog.Entry{Moment: t.moment, Writes: s.Written(), ChangesSchema: t.changesSchema() || s.Replaced != nil, Rehearsed: t.hasWorkspace()}
-	if t.hasWorkspace() {
-		e.Dirties = t.space.Dirties()
-	}
-	if e.Unchanged = s.AheadConditions(); t.inWorkspace() {
+	e := &raftlog.Entry{Moment: t.moment, Writes: s.Written(), ChangesSchema: t.changesSchema() || s.Replaced != nil, Rehearsed: t.hasRun}
+	if e.Dirties, e.Costly = t.cost(); t.hasRun {
 		if err := t.checkLockedNames(ctx); err != nil {
 			return nil, err
 		}
@@ -111,8 +109,9 @@ func (t *Transaction) entry(ctx context.Context, overflow *bulk.Overflow) (_ *ra
 			return nil, err
 		}
 	}
-	e.Xact, e.Dependencies, e.Values, e.Costly = t.xact, s.Dependencies(), s.Values(), t.costly()
-	e.Settings = t.entrySettings(s.Steps[0].Settings, slices.ContainsFunc(s.Steps, (*script.Step).AsksSettings))
+	e.Xact, e.Dependencies = t.xact, s.Dependencies()
+	asksSettings := func(st *changeset.Statement) bool { return st.Plan.Effects.Has(effect.AsksSettings) }
+	e.Settings = t.entrySettings(t.firstSettings(), slices.ContainsFunc(s.Statements, asksSettings))
 	e.Note = t.note(ctx)
 	if effects.Has(effect.AsksDrawn) {
 		e.Drawn, e.LastDrawn = t.drawn.list(), t.drawn.last
@@ -122,21 +121,23 @@ func (t *Transaction) entry(ctx context.Context, overflow *bulk.Overflow) (_ *ra
 	}
 	if !t.keepsLocks {
 		e.Owner = t.locks.Name()
-		if e.Notice, err = t.offers(); err != nil {
+		if e.Notice, err = t.offers(ctx); err != nil {
 			return nil, err
 		}
 	}
-	var last int
-	if e.Operations, last, err = s.Operations(t.packing(ctx, overflow)); err == nil {
+	t.dropState() // The entry may be long on its way.
+	last := s.Shared()
+	if e.Operations, err = s.Operations(t.packing(ctx, overflow)); err == nil {
 		err = overflow.Finish(e, last)
 	}
 	if err != nil {
 		return nil, err
 	}
-	script.AllowSteps(e)
+	changeset.AllowSteps(e)
+	e.Operations = append(e.Operations, t.sequencePositions(last)...)
 	after, err := t.onCommit(ctx, last)
-	if back := t.spareValues(ctx, last, e.ChangesSchema); len(back)+len(after)+len(s.Ending) > 0 {
-		e.Operations = slices.Concat(back, e.Operations, after, s.Ending)
+	if back := t.spareValues(ctx, last, e.ChangesSchema); len(back)+len(after)+len(t.ending) > 0 {
+		e.Operations = slices.Concat(back, e.Operations, after, t.ending)
 	}
 	if err == nil && t.origin != nil {
 		err = t.addOrigin(e, last)
@@ -147,9 +148,9 @@ func (t *Transaction) entry(ctx context.Context, overflow *bulk.Overflow) (_ *ra
 // roomInLarge times the bytes of a large table is how much row changes an entry takes.
 const roomInLarge = 8
 
-// packing says how the script becomes an entry. A prepared transaction has to fit into that.
-func (t *Transaction) packing(ctx context.Context, overflow *bulk.Overflow) script.Packing {
-	p := script.Packing{Settings: t.allSettings, InOrder: t.node.Store.Stream().Captures, Unlist: t.unlist, Room: int(roomInLarge * t.largeBytes())}
+// packing says how the changes become an entry. A prepared transaction has to fit into that.
+func (t *Transaction) packing(ctx context.Context, overflow *bulk.Overflow) changeset.Packing {
+	p := changeset.Packing{First: t.firstSettings(), Settings: t.allSettings, InOrder: t.node.Store.Stream().Captures, Room: int(roomInLarge * t.largeBytes())}
 	if t.isPrepared() {
 		p.Room = raftlog.EntryBytesMax
 	}
@@ -167,18 +168,18 @@ func (t *Transaction) allSettings(state *settings.State) []raftlog.Setting {
 }
 
 // lockConditions returns the conditions that nobody has written to the tables which the transaction has locked against writers. Copies
-// of these tables, and work done ahead, rely on that. A transaction that has discarded the checks of its locked rows commits only if
+// of these tables, and work done ahead, rely on that. A transaction that has no checks for some of its locked rows commits only if
 // its node has never lost its locks.
 func (t *Transaction) lockConditions() (conditions []raftlog.Condition) {
 	for _, it := range t.locks.Items() {
-		if it.BarsWriters() && t.script.Ending == nil {
+		if it.BarsWriters() && t.ending == nil {
 			conditions = append(conditions, raftlog.Condition{Relation: it.Key.Relation, Index: t.lockedAt[it.Key.Relation].index})
 		}
 	}
-	if t.script.Unchecked {
+	if t.trustsLocks {
 		conditions = append(conditions, t.standing)
 	}
-	return append(conditions, t.script.AheadConditions()...)
+	return append(conditions, t.changes.Conditions()...)
 }
 
 // checkLockedNames fails if one of these tables was dropped or renamed, which only a fault lets others do. Its name
@@ -195,18 +196,29 @@ func (t *Transaction) checkLockedNames(ctx context.Context) error {
 	for table, locked := range t.lockedAt {
 		was, is := locked.relation, cat.RelationByOID(table)
 		if was != nil && t.locks.BarsWriters(table) && (is == nil || is.Name != was.Name || is.Schema != was.Schema) {
-			return script.Conflict(nil)
+			return rowlocks.ErrUpdated()
 		}
 	}
 	return nil
 }
 
-// costly tells whether applying the entry may take long.
-func (t *Transaction) costly() bool {
-	if t.hasWorkspace() {
-		return t.space.Costly()
+// firstSettings are those that the entry begins with.
+func (t *Transaction) firstSettings() *settings.State {
+	return cmp.Or(t.changes.FirstSettings(), t.settings)
+}
+
+// cost estimates the bytes of the pages that the row changes of the entry write, and tells whether applying it may take long.
+func (t *Transaction) cost() (dirties int64, costly bool) {
+	const costlyRows, costlyBytes = 2000, 4 << 20
+	var rows int64
+	for _, tally := range t.changes.Tallies() {
+		if r := t.changes.Replaced; !tally.Table.IsLocal() && (r == nil || !slices.Contains(r.Tables, tally.Table.OID)) {
+			dirties += max(tally.Stored, tally.Jumps*sqlfsm.PageSize)
+			rows += tally.Rows()
+		}
 	}
-	return slices.ContainsFunc(t.script.Steps, func(st *script.Step) bool { return st.Plan.GoesOverRows() })
+	overRows := slices.ContainsFunc(t.changes.Statements, func(st *changeset.Statement) bool { return st.Plan.GoesOverRows() })
+	return dirties, overRows || rows > costlyRows || dirties > costlyBytes
 }
 
 // spareValues are the operations that give back what was reserved for this node, where its client would
@@ -214,14 +226,7 @@ func (t *Transaction) costly() bool {
 // ends the reserves of all sequences.
 func (t *Transaction) spareValues(ctx context.Context, statement int, changesSchema bool) []raftlog.Operation {
 	t.node.Values.End(&t.drawn.statement)
-	var sequences []uint32
-	for _, st := range t.script.Steps {
-		for oid, values := range st.Drawn.Values {
-			if len(values) > 1 {
-				sequences = append(sequences, oid)
-			}
-		}
-	}
+	sequences := t.drewMany
 	straight := slices.ContainsFunc(t.held, func(w heldWrite) bool { return w.portal.Plan.Effects.Has(effect.Draws) })
 	if sequences == nil && !straight && !changesSchema || t.isPrepared() {
 		return nil

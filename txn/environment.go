@@ -8,54 +8,13 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
-	"polyreme/sqlfsm/replay"
-	"polyreme/txn/script"
 )
 
-// environment is what the operations of a step go by when they run as they will in the log.
-type environment struct {
-	catalog   *catalog.Catalog
-	settings  *settings.State
-	temporary int64 // number of the session's schema of temporary relations
-}
-
-// equipLog makes the functions in the workspace answer as they will when the state machine
-// applies the operations of a step.
-func (t *Transaction) equipLog(st *script.Step) {
-	s, under := t.space, environment{st.Catalog, st.Settings, t.temporary.number}
-	if s.Env.Format = t.node.Store.Version(); s.under == under {
-		return
-	}
-	s.under = under
-	env := s.Env
-	env.SetTypes(under.settings.Env)
-	env.Types.TransactionTime = t.moment.Time
-	env.Clock, env.Seeded, env.LastUUID = nil, nil, nil
-	env.Session = replay.Session(under.settings.WithTemporary(t.temporary.schema()))
-	env.Sequences = workspaceSequences{s.sequences, t}
-	env.Transactions = writeXact{queryXact{t.Client}}
-	env.Catalog = replay.Catalog(env, func() *catalog.Catalog { return under.catalog })
-}
-
-// equipSession makes the functions in a workspace answer for a statement that runs only here: they see
-// the clock, the session and the node.
-func (t *Transaction) equipSession(s *space, cat *catalog.Catalog) {
-	s.under, t.advisory.Leased = environment{settings: t.settings}, s.Workspace
+// equip makes the functions of a state answer for a statement of the transaction.
+func (t *Transaction) equip(s *state, cat *catalog.Catalog) {
+	t.advisory.Leased = s.Reader
 	t.equipReader(s.Env, cat)
-	s.Env.Sequences, s.Env.Notifier = workspaceSequences{s.sequences, t}, stepNotifier{t}
-}
-
-// stepNotifier gives what a query sends to the step that runs.
-type stepNotifier struct{ tx *Transaction }
-
-func (n stepNotifier) Notify(channel, payload string) error {
-	st := n.tx.current
-	if st == nil {
-		return pgerr.Unsupported("pg_notify() in this place is not supported")
-	}
-	st.Notified = append(st.Notified, types.TextValue(channel), types.TextValue(payload))
-	return nil
+	s.Env.Sequences, s.Env.Notifier = drawing{querySequences{t.Client}}, notifier{t}
 }
 
 // equipReader makes env answer for a statement that begins on this node.
@@ -66,7 +25,7 @@ func (c *Client) equipReader(env *builtin.Env, cat *catalog.Catalog) {
 	env.StatementTime = max(c.began, env.Types.TransactionTime)
 	env.Session = c.host.Functions()
 	env.Catalog = c.catalogFunctions(cat)
-	env.Sequences = querySequences{c}
+	env.Sequences, env.Notifier = querySequences{c}, nil
 	env.Transactions = queryXact{c}
 	env.SpillTo(c.Space())
 }
@@ -79,6 +38,13 @@ func (c *Client) NewEnv(ctx context.Context, cat *catalog.Catalog) *builtin.Env 
 	env := builtin.NewEnv()
 	c.equipReader(env, cat)
 	env.Meter().More = func() (int64, error) { return workPortion, context.Cause(ctx) }
+	return env
+}
+
+// sortingEnv is NewEnv for the keys of whole indexes, which are sorted in maintenance_work_mem.
+func (c *Client) sortingEnv(ctx context.Context, cat *catalog.Catalog) *builtin.Env {
+	env := c.NewEnv(ctx, cat)
+	env.SpillSpace().SortBytes = c.Threshold(c.settings.MaintenanceBytes)
 	return env
 }
 
@@ -97,7 +63,11 @@ type formulaMoment struct {
 
 // FormulaEnv is NewEnv for an expression that is computed at once, and calls no function of the schema.
 func (c *Client) FormulaEnv(ctx context.Context, cat *catalog.Catalog) *builtin.Env {
-	f, now := &c.formulas, formulaMoment{catalog: cat, settings: c.settings, statement: c.began}
+	return c.equipFormulas(ctx, &c.formulas, cat)
+}
+
+func (c *Client) equipFormulas(ctx context.Context, f *formulaEnv, cat *catalog.Catalog) *builtin.Env {
+	now := formulaMoment{catalog: cat, settings: c.settings, statement: c.began}
 	if f.env == nil {
 		f.env = builtin.NewEnv()
 		f.env.Meter().More = func() (int64, error) { return workPortion, context.Cause(f.ctx) }

@@ -93,10 +93,8 @@ func (t *Transaction) export(ctx context.Context) (*export, error) {
 	var index raftlog.Index
 	var pin func(context.Context) (*sqlfsm.Reader, error)
 	switch {
-	case t.comparesReads() && t.space != nil:
-		index, pin = t.space.Index, t.space.Reader
-	case t.reader != nil:
-		index, pin = t.reader.Index, t.reader.Clone
+	case t.hasSnapshot():
+		index, pin = t.state.Index, t.state.Clone
 	default:
 		if err := t.freshen(ctx); err != nil {
 			return nil, err
@@ -163,8 +161,10 @@ func (t *Transaction) ImportSnapshot(ctx context.Context, name string) (found bo
 	case t.ReadOnly && t.Deferrable:
 		return true, errImport("a snapshot-importing transaction must not be READ ONLY DEFERRABLE")
 	}
-	t.reader, err = e.pin.Clone(ctx)
-	t.reads.shown = true
+	reader, err := e.pin.Clone(ctx)
+	if err == nil {
+		t.state, t.reads.shown = t.stateOf(reader), true
+	}
 	return true, err
 }
 

@@ -7,18 +7,20 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/settings"
+	"polyreme/pgsql/types"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm"
-	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/plans"
-	"polyreme/txn/script"
+	"polyreme/txn/resultset"
+	"polyreme/txn/rowlocks"
+	"polyreme/txn/writebuffer"
 )
 
 // The hand-over of hot rows
 //
 // A transaction that has had to wait for a row offers that row with its entry (locks/handover.go). The next UPDATE by key then need not
-// wait until the entry is applied. It inherits the row: its workspace assumes the offered values, and the statement runs on these. So the
+// wait until the entry is applied. It inherits the row: its write buffer assumes the offered values, and the statement runs on these. So the
 // writers of a hot row share a batch of the log.
 //
 // The client must see nothing that is not committed. So an heir is told only that its UPDATE has changed one row, and may go on only with
@@ -29,18 +31,38 @@ import (
 // by the log's refusal or when it confirms. Its UPDATE then runs again on the true row, and the client notices nothing if that
 // changes one row, too. Otherwise the transaction fails with 40001.
 
-// handOverStepsMax is up to how many steps a transaction takes part. A longer one has no hot row for long, and may be spilled.
-const handOverStepsMax = 64
+// handOverWritesMax is up to how many writes a transaction takes part. A longer one has no hot row for long.
+const handOverWritesMax = 64
 
 // hotRows are what a transaction knows of the hand-over.
 type hotRows struct {
-	awaited     []locks.Key           // It has waited for these rows or inherited them, and changed them.
-	unconfirmed []*script.Inheritance // Also those of steps that were undone.
+	awaited     []locks.Key    // It has waited for these rows or inherited them, and changed them.
+	unconfirmed []*inheritance // Also those of updates that were undone.
+}
+
+// inheritance says that an UPDATE has run on values of its row that were not committed yet.
+type inheritance struct {
+	locks.Inheritance
+	row locks.Key
+	// update is that statement, and settings are those that it ran under.
+	update   *Portal
+	settings *settings.State
+	// first and end are the part of the write buffer that has the values and the change. They are equal if that was undone.
+	first, end writebuffer.Seq
+	// ended is a state after the end of the transaction that has offered the values, or 0 while none is known.
+	ended raftlog.Index
+}
+
+// undo follows ROLLBACK TO. A savepoint confirms all rows, so the others were inherited after it.
+func (h *hotRows) undo() {
+	for _, from := range h.unconfirmed {
+		from.end = from.first
+	}
 }
 
 // handsOver tells whether the transaction may offer and inherit rows.
 func (t *Transaction) handsOver() bool {
-	return !t.oneSnapshot() && !t.yields && !t.changesSchema() && len(t.script.Steps) <= handOverStepsMax
+	return !t.oneSnapshot() && !t.yields && !t.changesSchema() && t.writes <= handOverWritesMax
 }
 
 // showsNoValues tells whether a write finds its rows by their keys, and tells its client only their number.
@@ -49,33 +71,34 @@ func showsNoValues(p *plans.Plan) bool { return p.SelfContained && p.GoesByLocks
 // mayInherit tells whether an UPDATE by key that is about to run may inherit its row. No query may be open that would see the values, and
 // a transaction that can restart would keep the lock without them.
 func (t *Transaction) mayInherit(p *plans.Plan) bool {
-	return t.handsOver() && !t.restarts() && t.current == nil && len(t.space.open) == 0 && showsNoValues(p) && p.Catalog.RelationByOID(p.Target).Versioned
+	return t.handsOver() && !t.restarts() && t.current == nil && len(t.open) == 0 && showsNoValues(p) && p.Catalog.RelationByOID(p.Target).Versioned
 }
 
-// errInherited ends the first run of an UPDATE whose lock has come with newer values than the workspace has.
+// errInherited ends the first run of an UPDATE whose lock has come with newer values than its state has.
 var errInherited = errors.New("the row was inherited")
 
 // inherit runs such an UPDATE on these values. Unless it changes just that row it runs once more, when they are committed.
 func (t *Transaction) inherit(ctx context.Context, p *Portal, look *firstLook) (result raftlog.StatementResult, err error) {
-	from := &script.Inheritance{Inheritance: *look.grant.Inherited, Row: look.row}
+	from := &inheritance{Inheritance: *look.grant.Inherited, row: look.row, update: &Portal{Plan: p.Plan}, settings: t.settings}
 	for _, v := range p.Params {
-		from.Params = append(from.Params, v.Clone())
+		from.update.Params = append(from.update.Params, v.Clone())
 	}
-	st, steps := t.step(p, script.Check), t.script.Len()
-	st.Inherits, st.Tables = from, []uint32{from.Row.Relation}
-	if t.assume(st) == nil {
-		t.script.Push(st)
+	before, first := t.changes.Mark(), t.changes.Rows.End()
+	fits, err := t.assume(ctx, from)
+	if fits {
 		t.hot.unconfirmed = append(t.hot.unconfirmed, from)
 		result, err = t.runModify(ctx, p)
-		if t.index = max(t.index, look.grant.AsNewAs()); err == nil && result.Changed == 1 && t.script.Len() == steps+2 {
-			t.node.Inherited.Add(1)
-			t.hot.awaited = append(t.hot.awaited, from.Row)
-			return result, nil
-		} else if err != nil && !dependsOnData(err) {
-			return result, err
-		} else if !t.script.CutTo(steps) {
-			return result, script.Conflict(nil)
-		}
+		t.index = max(t.index, look.grant.AsNewAs())
+	}
+	if fits && err == nil && result.Changed == 1 {
+		t.changes.Release(before)
+		t.node.Inherited.Add(1)
+		from.first, from.end, t.hot.awaited = first, t.changes.Rows.End(), append(t.hot.awaited, from.row)
+		return result, nil
+	}
+	t.changes.RollbackTo(before, false)
+	if t.changes.Release(before); err != nil && !dependsOnData(err) {
+		return result, err
 	}
 	if err := t.outlast(ctx, from); err != nil {
 		return result, err
@@ -86,36 +109,75 @@ func (t *Transaction) inherit(ctx context.Context, p *Portal, look *firstLook) (
 	return t.changeByKey(ctx, p)
 }
 
-// assume gives the workspace the values that a step has inherited, unless its state is known to have them.
-func (t *Transaction) assume(st *script.Step) error {
-	from := st.Inherits
-	if from.Confirmed && t.space.Index >= from.Ended {
+// image is a row as one transaction hands it to another (sqlfsm.Reader.ImageColumns).
+type image struct {
+	columns []string
+	tied    []bool
+	// encoded has the values. It is nil if there is no such row.
+	encoded []byte
+}
+
+// imageOf reads that of a row.
+func imageOf(source resultset.Source, row locks.Key) (im image, err error) {
+	table := &storage.Tree{Name: catalog.TablePhysical(row.Relation)}
+	err = source.Read(func(trees storage.Snapshot) error {
+		if im.columns, im.tied, err = source.ImageColumns(table.Name); err != nil {
+			return err
+		}
+		rows, err := storage.OpenRows(trees, table, storage.Named(im.columns...), len(im.columns))
+		if err != nil {
+			return err
+		}
+		values, err := rows.Fetch(row.Row)
+		im.encoded = raftlog.AppendValues(nil, values)
+		return err
+	})
+	return im, err
+}
+
+// decode returns the values of an encoded row with the columns of the image, or nil if it has others.
+func (im image) decode(encoded []byte) []types.Value {
+	values := make([]types.Value, len(im.columns))
+	if rest, err := raftlog.DecodeValues(encoded, values); err != nil || len(rest) > 0 {
 		return nil
 	}
-	t.equipLog(st)
-	fits, err := t.space.Assume(sqlfsm.RowID{Relation: from.Row.Relation, Row: from.Row.Row}, []byte(from.Values))
-	if err != nil {
-		return t.workspaceFailed(t.Running(), err)
-	} else if !fits {
-		return script.Conflict(nil)
+	return values
+}
+
+// assume gives a row the values that were inherited. fits is false, and nothing changes, if the row is missing or would get another unique
+// key or another parent.
+func (t *Transaction) assume(ctx context.Context, from *inheritance) (fits bool, err error) {
+	if err := t.ensureState(ctx); err != nil {
+		return false, err
 	}
-	return nil
+	stored, err := imageOf(resultset.Source{Reader: t.state.Reader}, from.row)
+	was, is := stored.decode(stored.encoded), stored.decode([]byte(from.Values))
+	if err != nil || was == nil || is == nil {
+		return false, err
+	}
+	for i, tied := range stored.tied {
+		if tied && !was[i].Identical(is[i]) {
+			return false, nil
+		}
+	}
+	err = t.changes.Assume(from.update.Plan.Catalog.RelationByOID(from.row.Relation), from.row.Row, stored.columns, is)
+	return err == nil, err
 }
 
 // outlast waits until the transaction from which a row was inherited has ended, and until this node has what that has committed.
-func (t *Transaction) outlast(ctx context.Context, from *script.Inheritance) error {
-	if from.Ended != 0 {
+func (t *Transaction) outlast(ctx context.Context, from *inheritance) error {
+	if from.ended != 0 {
 		return nil
 	}
-	row := locks.Item{Key: from.Row, Mode: locks.ForNoKeyUpdate}
+	row := locks.Item{Key: from.row, Mode: locks.ForNoKeyUpdate}
 	if _, err := t.request(ctx, locks.Request{Items: []locks.Item{row}, Wait: locks.Outlast, Only: from.From, Patience: t.settings.CommitTimeout}); err != nil {
 		return err
 	}
 	if err := t.catchUp(ctx); err != nil {
 		return err
 	}
-	from.Ended = t.node.Store.AppliedIndex()
-	t.index = max(t.index, from.Ended)
+	from.ended = t.node.Store.AppliedIndex()
+	t.index = max(t.index, from.ended)
 	return nil
 }
 
@@ -134,8 +196,8 @@ func (c *Client) confirmBefore(ctx context.Context, p *plans.Plan) error {
 	if t == nil || len(t.hot.unconfirmed) == 0 {
 		return nil
 	}
-	uses := func(from *script.Inheritance) bool {
-		return slices.Contains(p.ReadsRelations, from.Row.Relation) || slices.Contains(p.MayWrite, from.Row.Relation)
+	uses := func(from *inheritance) bool {
+		return slices.Contains(p.ReadsRelations, from.row.Relation) || slices.Contains(p.MayWrite, from.row.Relation)
 	}
 	if showsNoValues(p) && t.handsOver() && !slices.ContainsFunc(t.hot.unconfirmed, uses) {
 		return nil
@@ -147,8 +209,8 @@ func (c *Client) confirmBefore(ctx context.Context, p *plans.Plan) error {
 func (t *Transaction) confirm(ctx context.Context) error {
 	for len(t.hot.unconfirmed) > 0 {
 		from := t.hot.unconfirmed[0]
-		if at := slices.IndexFunc(t.script.Steps, func(st *script.Step) bool { return st.Inherits == from }); at >= 0 {
-			if err := t.confirmStep(ctx, at); err != nil {
+		if from.first < from.end {
+			if err := t.confirmRow(ctx, from); err != nil {
 				return err
 			}
 		}
@@ -157,39 +219,34 @@ func (t *Transaction) confirm(ctx context.Context) error {
 	return nil
 }
 
-// confirmStep is confirm for the step with a number.
-func (t *Transaction) confirmStep(ctx context.Context, at int) error {
-	from := t.script.Steps[at].Inherits
+func (t *Transaction) confirmRow(ctx context.Context, from *inheritance) error {
 	if err := t.outlast(ctx, from); err != nil {
 		return err
 	}
-	err := t.node.Store.Read(ctx, func(conn *sqlite.Conn) error {
-		committed, err := sqlfsm.RowImage(conn, catalog.TablePhysical(from.Row.Relation), from.Row.Row)
-		from.Confirmed = string(committed) == from.Values
-		return err
-	})
-	if err != nil || from.Confirmed {
+	if err := t.advance(ctx); err != nil {
 		return err
 	}
-	return t.updateAgain(ctx, at)
+	committed, err := imageOf(resultset.Source{Reader: t.state.Reader}, from.row)
+	if err != nil || string(committed.encoded) == from.Values {
+		return err
+	}
+	return t.updateAgain(ctx, from)
 }
 
-// updateAgain takes back the UPDATE that has inherited in the step with a number, and runs it on the newest state. It becomes the
-// last step: no later one depends on it, and no savepoint has been set since.
-func (t *Transaction) updateAgain(ctx context.Context, at int) error {
-	st := t.script.Steps[at]
-	if !t.script.Disinherit(at) {
-		return script.Conflict(nil)
-	}
+// updateAgain takes back an UPDATE that has inherited its row, and runs it on the newest state. It becomes the
+// last change: no later one depends on it, and no savepoint has been set since.
+func (t *Transaction) updateAgain(ctx context.Context, from *inheritance) error {
+	t.changes.Retract(from.row.Relation, from.first, from.end)
+	from.end = from.first
 	defer func(now *settings.State) { t.settings = now }(t.settings)
-	t.settings = st.Settings
-	p := &Portal{Plan: st.Plan, Params: st.Inherits.Params}
+	t.settings = from.settings
+	p := from.update
 	if err := t.takeState(ctx, p, true); err != nil {
 		return err
 	}
 	result, err := t.runModify(ctx, p)
 	if dependsOnData(err) || err == nil && result.Changed != 1 {
-		return script.Conflict(nil)
+		return rowlocks.ErrUpdated()
 	} else if err != nil {
 		return err
 	}
@@ -197,20 +254,25 @@ func (t *Transaction) updateAgain(ctx context.Context, at int) error {
 }
 
 // offers returns the raftlog.Entry.Notice that offers the hot rows of the transaction, or nil.
-func (t *Transaction) offers() ([]byte, error) {
-	if len(t.hot.awaited) == 0 || !t.handsOver() || !t.hasWorkspace() || t.isPrepared() || t.script.Replaced != nil {
+func (t *Transaction) offers(ctx context.Context) ([]byte, error) {
+	if len(t.hot.awaited) == 0 || !t.handsOver() || t.isPrepared() || t.changes.Replaced != nil {
 		return nil, nil
 	}
+	if err := t.ensureState(ctx); err != nil {
+		return nil, err
+	}
+	now := t.viewOf(t.state, t.state.catalog)
+	defer now.release()
 	var offers []locks.Offer
 	for _, row := range t.hot.awaited[:min(len(t.hot.awaited), locks.OffersMax)] {
 		if !t.locks.Has(locks.Item{Key: row, Mode: locks.ForNoKeyUpdate}) { // ROLLBACK TO has given it up.
 			continue
 		}
-		image, err := sqlfsm.RowImage(t.space.Conn, catalog.TablePhysical(row.Relation), row.Row)
+		image, err := imageOf(now.Source, row)
 		if err != nil {
-			return nil, t.space.Err(err)
-		} else if image != nil && len(image) <= locks.OfferBytesMax {
-			offers = append(offers, locks.Offer{Row: row, Values: string(image)})
+			return nil, err
+		} else if image.encoded != nil && len(image.encoded) <= locks.OfferBytesMax {
+			offers = append(offers, locks.Offer{Row: row, Values: string(image.encoded)})
 		}
 	}
 	if offers == nil {

@@ -2,20 +2,26 @@ package txn
 
 import (
 	"context"
+	"errors"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
+	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/txn/bulk"
-	"polyreme/txn/script"
+	"polyreme/txn/changeset"
+	"polyreme/txn/plans"
 )
 
-// The client's part of an index that is built in short entries (sqlfsm/indexbuild.go)
+// New indexes
 //
-// The trial of the statement sorts the keys into a temporary file, and then lets its state go.
+// The client's node computes all keys of one, and so finds the rows that do not fit. The log builds a small index once more, in the entry of its
+// transaction. The keys of a large one are sorted into a temporary file, and go to the log in short entries (sqlfsm/indexbuild.go). Until COMMIT
+// the transaction itself has the index in its write buffer, if it searches it at all.
 
 const (
 	piecesInLarge = 8       // a piece has that part of the bytes of a large table
@@ -24,16 +30,6 @@ const (
 	changeBytes = 256
 	changesMin  = 16 // that a piece catches up with
 )
-
-// build is an index of a trial.
-type build struct {
-	script.Built
-	definition string // its CREATE INDEX
-	index      uint32
-	table      *catalog.Relation
-	shape      sqlfsm.Shape // of its tree
-	keys       *bulk.Content
-}
 
 // BuildPhase is what a build is doing.
 type BuildPhase uint8
@@ -56,119 +52,270 @@ type BuildProgress struct {
 // Building returns how far the index is that the client builds, nil for none. Any goroutine may call it.
 func (c *Client) Building() *BuildProgress { return c.building.Load() }
 
-func (r *trial) report(b *build, phase BuildPhase, done int64) {
-	r.tx.building.Store(&BuildProgress{Table: b.table.OID, Index: b.index, Concurrently: b.Tracked, Phase: phase, Rows: b.keys.Records, Done: done})
+// build is one index of a statement.
+type build struct {
+	changeset.Built
+	tx    *Transaction
+	plan  *plans.Plan
+	table *catalog.Relation
+	index *descriptor.Index
+	// proven is emit.Op.Proven, and ahead tells that the keys go to the log before COMMIT.
+	proven, ahead bool
+	sender        bulk.Sender
+	keys          *bulk.Content
+	conditions    []raftlog.Condition
 }
 
-// beginBuild makes an operation one of the trial's builds. One whose table others may write to is tracked from now on.
-func (r *trial) beginBuild(ctx context.Context, op emit.Op) (err error) {
-	t, p := r.tx, r.portal.Plan
-	b := &build{Built: script.Built{Shape: op.Pieces.Shape}, definition: op.SQL, index: op.Pieces.Index}
-	for _, oid := range p.Changes {
-		if catalog.TablePhysical(oid) == op.Builds {
-			b.table = p.Catalog.RelationByOID(oid)
-		}
-	}
-	if b.table == nil || b.table.IsTemporary() || t.oneSnapshot() && (t.reader != nil || t.inWorkspace()) { // an old state lacks the keys
-		return errNotAhead
-	}
-	if b.Tracked = !t.locks.BarsWriters(b.table.OID); b.Tracked {
-		if s, ok := p.Raw.Stmt.(*ast.IndexStmt); !ok || !s.Concurrently || len(t.script.Steps) > 0 {
-			return errNotAhead
-		}
-	}
-	if b.Build, err = t.newBuild(ctx); err != nil {
+// buildIndexes validates the indexes that the statement defines, and has the log build the large ones.
+func (d *definition) buildIndexes(ctx context.Context) error {
+	t := d.tx
+	builds, err := d.listBuilds()
+	if builds == nil {
 		return err
 	}
-	if r.builds[op.SQL] = b; !b.Tracked {
-		return nil
-	}
-	// The triggers name columns, which must still be there.
-	e := &raftlog.Entry{ChangesSchema: true, Operations: b.Build.Track(op.SQL)}
-	e.Dependencies = []raftlog.Dependency{{Relation: b.table.OID, Version: raftlog.SchemaVersion(p.Catalog.VersionOf(b.table.OID))}}
-	release, err := r.betweenPatches(ctx, b)
-	if err != nil {
+	defer t.building.Store(nil)
+	if err := t.chooseAhead(ctx, builds); err != nil {
 		return err
 	}
-	defer release()
-	if _, _, err := r.sender.Log.Apply(ctx, e); err != nil {
-		return err
-	}
-	return t.reachIndex(ctx, t.index)
-}
-
-// betweenPatches waits for a patch of the table of a tracked build, and keeps the next one out until release is called. The
-// nodes work its rows into the list of the changed ones, too, which has to stay as it is meanwhile.
-func (r *trial) betweenPatches(ctx context.Context, b *build) (release func(), err error) {
-	t := r.tx
-	before := len(t.locks.Items())
-	return func() { t.locks.Cut(before) }, t.lockCommitting(ctx, b.table.OID)
-}
-
-// sort keeps the keys that the index has in the trial's workspace.
-func (r *trial) sort(ctx context.Context, b *build) error {
-	t, tracked := r.tx, b.Build
-	b.keys, r.sorted = bulk.NewContent(r.keys), append(r.sorted, b)
-	r.report(b, Sorting, 0)
-	t.watcher.Begin(ctx, t.space.Conn)
-	defer t.watcher.End()
-	if !b.Tracked {
-		tracked = 0
-		r.keepsUnchanged(b.table.OID)
-	}
-	lister := bulk.Lister{PieceBytes: t.pieceBytes() / piecesInLarge, Take: func(list bulk.List) error {
-		if len(list.Bytes) > keyBytesMax {
-			return errNotAhead
-		}
-		return b.keys.Add(list)
-	}}
-	order, err := t.space.SortKeys(b.definition, tracked, func(key []types.Value) error { return lister.Add(0, key...) })
-	if err != nil {
-		return t.workspaceFailed(ctx, err)
-	}
-	b.shape = sqlfsm.IndexShape(order)
-	return lister.Flush()
-}
-
-// sendKeys has the log build the indexes that were sorted.
-func (r *trial) sendKeys(ctx context.Context) error {
-	for _, b := range r.sorted {
-		if err := r.load(ctx, b); err != nil {
+	for _, b := range builds {
+		if err := b.run(ctx); err != nil {
 			return err
 		}
-		if err := r.catchUp(ctx, b); err != nil {
-			return err
+		if b.ahead { // The statement may have been laid over a newer catalog meanwhile.
+			st := t.changes.Statements[len(t.changes.Statements)-1]
+			st.Built, st.Conditions = append(st.Built, b.Built), append(st.Conditions, b.conditions...)
 		}
-		r.done.Built = append(r.done.Built, b.Built)
 	}
 	return nil
 }
 
+// listBuilds gives the write buffer the new indexes of tables that may have rows, and returns these.
+func (d *definition) listBuilds() (builds []*build, err error) {
+	p := d.Plan
+	for _, op := range p.Ops {
+		if op.Index == 0 {
+			continue
+		}
+		def := p.NewCatalog.Index(op.Index)
+		if def == nil || p.Catalog.RelationByOID(def.Table) == nil {
+			continue
+		}
+		b := &build{tx: d.tx, plan: p, table: p.NewCatalog.RelationByOID(def.Table), proven: op.Proven, sender: d.tx.sender()}
+		b.Definition = op.SQL
+		if b.index, err = plan.DescribeIndex(p.NewCatalog, b.table, def); err != nil {
+			return nil, err
+		}
+		if b.Rows, err = d.bufferOf(b.table).Open(b.table.Physical); err != nil {
+			return nil, err
+		}
+		if err := b.Rows.AddIndex(def.Physical); err != nil {
+			return nil, err
+		}
+		builds = append(builds, b)
+	}
+	return builds, nil
+}
+
+// chooseAhead marks the builds whose keys go ahead. Many tables, like partitions, are large together. COMMIT sends the others with their tables, if
+// the transaction has written much to these.
+func (t *Transaction) chooseAhead(ctx context.Context, builds []*build) error {
+	const partsMax = 16 // a smaller part of what is large is not worth it
+	newest, err := t.node.Store.Reader(ctx)
+	if err != nil {
+		return err
+	}
+	defer newest.Release()
+	var total int64
+	for _, b := range builds {
+		s, creates := b.plan.Raw.Stmt.(*ast.IndexStmt)
+		b.Tracked = !t.locks.BarsWriters(b.table.OID) && !b.table.IsTemporary()
+		if b.Rows.Created() || b.index.Tree.Inverted || b.Rows.Bytes() > t.ledgerBytes() || b.Tracked && !(creates && s.Concurrently && b.Rows.Bytes() == 0) {
+			continue
+		}
+		size, err := newest.SizeOf(b.table.Physical)
+		if err != nil {
+			return err
+		}
+		if b.ahead = size.Rows > 0 && size.Bytes >= t.largeBytes()/partsMax; b.ahead {
+			total += size.Bytes
+		}
+	}
+	for _, b := range builds {
+		b.ahead = b.ahead && total >= t.largeBytes()
+		b.Tracked = b.Tracked && b.ahead
+	}
+	return nil
+}
+
+// errLongKey ends the sort of an index that only the entry of its transaction can build.
+var errLongKey = errors.New("a key is too long for a piece")
+
+func (b *build) run(ctx context.Context) error {
+	t, cat := b.tx, b.plan.NewCatalog
+	var err error
+	if b.ahead {
+		err = b.send(ctx)
+		if err != nil && b.Tracked { // The leader would drop it, too. Until then an expression that has failed for a row would keep that row from being mended.
+			b.sender.Drop(ctx, b.Build)
+		}
+		if errors.Is(err, errLongKey) {
+			b.ahead, err = false, nil
+		}
+	}
+	if err == nil && !b.proven {
+		err = t.readNewestRows(ctx, cat, func(_ *state, trees storage.Snapshot) error { return b.validate(ctx, trees) })
+	}
+	if twice, ok := errors.AsType[*descriptor.Duplicate](err); ok {
+		return b.plan.Duplicate(cat, twice.Index, twice.Key, t.ValueEnv(cat))
+	}
+	return t.translate(b.plan, err)
+}
+
+// validate looks for rows that do not fit the index, as far as send has not.
+func (b *build) validate(ctx context.Context, trees storage.Snapshot) error {
+	def, env := b.index.Definition, b.tx.sortingEnv(ctx, b.plan.NewCatalog)
+	switch {
+	case def.Asserted():
+		rivals, err := b.index.Excluder(trees, env)
+		if err != nil {
+			return err
+		}
+		return b.index.EachKey(trees, env, func(_ int64, key, _ []types.Value) error {
+			conflict, err := rivals.Find(key)
+			if conflict != nil {
+				return b.plan.Conflicting(b.plan.NewCatalog, def, conflict, b.tx.ValueEnv(b.plan.NewCatalog))
+			}
+			return err
+		})
+	case b.ahead:
+	case def.Immediate():
+		all := func(rowid int64, key, row []types.Value) (bool, error) { return true, b.checkKey(rowid, key, row) }
+		return b.index.EachEntry(trees, env, all, func([]types.Value) error { return nil })
+	case descriptor.Evaluates(def):
+		return b.index.EachKey(trees, env, b.checkKey)
+	}
+	return nil
+}
+
+// checkKey is descriptor.Index.CheckGrowth for an index that is new. Later rows are not asked, and so neither is a later build.
+func (b *build) checkKey(_ int64, key, row []types.Value) error {
+	err := b.index.CheckGrowth(key, row)
+	if err != nil && b.plan.Catalog.Index(b.index.Definition.OID) != nil {
+		return nil
+	}
+	return err
+}
+
+func (b *build) report(phase BuildPhase, done int64) {
+	b.tx.building.Store(&BuildProgress{Table: b.table.OID, Index: b.index.Definition.OID, Concurrently: b.Tracked, Phase: phase, Rows: b.keys.Records, Done: done})
+}
+
+// send gives the log all keys.
+func (b *build) send(ctx context.Context) (err error) {
+	t := b.tx
+	if b.Build, err = t.newBuild(ctx); err != nil {
+		return err
+	}
+	file := t.Space().NewSpool(t.largeBytes())
+	defer file.Close()
+	b.keys = bulk.NewContent(file)
+	for _, step := range []func(context.Context) error{b.track, b.sort, b.load, b.catchUp} {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// track has the log list the rows that others change from now on, if they may.
+func (b *build) track(ctx context.Context) error {
+	if !b.Tracked {
+		return nil
+	}
+	// The triggers name columns, which must still be there.
+	e := &raftlog.Entry{ChangesSchema: true, Operations: b.Build.Track(b.Definition)}
+	e.Dependencies = []raftlog.Dependency{{Relation: b.table.OID, Version: raftlog.SchemaVersion(b.plan.Catalog.VersionOf(b.table.OID))}}
+	release, err := b.betweenPatches(ctx)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if _, _, err := b.sender.Log.Apply(ctx, e); err != nil {
+		return err
+	}
+	return b.tx.reachIndex(ctx, b.tx.index)
+}
+
+// sort keeps the keys that the index has in the newest state, and then lets that state go.
+func (b *build) sort(ctx context.Context) error {
+	t, cat := b.tx, b.plan.NewCatalog
+	b.report(Sorting, 0)
+	lister := bulk.Lister{PieceBytes: t.pieceBytes() / piecesInLarge, Take: func(list bulk.List) error {
+		if len(list.Bytes) > keyBytesMax {
+			return errLongKey
+		}
+		return b.keys.Add(list)
+	}}
+	err := t.readNewestRows(ctx, cat, func(newest *state, trees storage.Snapshot) (err error) {
+		var changed storage.Cursor
+		if b.Tracked {
+			changed, err = b.Build.Changed(trees)
+		} else {
+			b.conditions = t.appendUnchanged(nil, b.table, newest)
+			b.Last, err = newest.LastRowID(b.table.Physical)
+		}
+		if err != nil {
+			return err
+		}
+		wanted := func(rowid int64, key, row []types.Value) (bool, error) {
+			if err := b.checkKey(rowid, key, row); err != nil || changed == nil {
+				return true, err
+			}
+			listed, err := storage.Find(changed, []types.Value{types.IntValue(rowid)})
+			return !listed, err
+		}
+		trees = bulk.Renumbered(trees, t.changes.Lasting(b.Rows, b.Last))
+		return b.index.EachEntry(trees, t.sortingEnv(ctx, cat), wanted, func(entry []types.Value) error { return lister.Add(0, entry...) })
+	})
+	if err != nil {
+		return err
+	}
+	return lister.Flush()
+}
+
+// betweenPatches waits for a patch of the table of a tracked build, and keeps the next one out until release is called. The
+// nodes work its rows into the list of the changed ones, too, which has to stay as it is meanwhile.
+func (b *build) betweenPatches(ctx context.Context) (release func(), err error) {
+	t := b.tx
+	before := len(t.locks.Items())
+	return func() { t.locks.Cut(before) }, t.lockCommitting(ctx, b.table.OID)
+}
+
 // load sends the keys of a build.
-func (r *trial) load(ctx context.Context, b *build) error {
-	if err := r.sender.Begin(ctx, b.Build.Begin(b.shape), b.keys.Bytes); err != nil {
+func (b *build) load(ctx context.Context) error {
+	if err := b.sender.Begin(ctx, b.Build.Begin(sqlfsm.IndexShape(b.index.Tree.Keys)), b.keys.Bytes); err != nil {
 		return err
 	}
 	var done int64
 	return b.keys.Each(func(list bulk.List) error {
-		r.report(b, Loading, done)
+		b.report(Loading, done)
 		done += int64(list.Records)
-		return r.sender.Append(ctx, b.Build, list.Tree, list.Bytes)
+		return b.sender.Append(ctx, b.Build, list.Tree, list.Bytes)
 	})
 }
 
 // catchUp applies the concurrent writes to a tracked build until less than a piece is left. If that has not converged after twice the
 // table's rows, it blocks large commits on the table. After as many rows again, it leaves the rest to the statement's entry.
-func (r *trial) catchUp(ctx context.Context, b *build) error {
-	rows := max(r.tx.pieceBytes()/piecesInLarge/changeBytes, changesMin)
+func (b *build) catchUp(ctx context.Context) error {
+	rows := max(b.tx.pieceBytes()/piecesInLarge/changeBytes, changesMin)
 	patience := 2*b.keys.Records + rows*rows
 	for done := int64(0); b.Tracked && done < 2*patience; done += rows {
-		r.report(b, CatchingUp, b.keys.Records)
-		release, err := r.betweenPatches(ctx, b)
+		b.report(CatchingUp, b.keys.Records)
+		release, err := b.betweenPatches(ctx)
 		if err != nil {
 			return err
 		}
-		result, err := r.sender.Piece(ctx, b.Build.CatchUp(b.definition, rows))
+		result, err := b.sender.Piece(ctx, b.Build.CatchUp(b.Definition, rows))
 		if err != nil || len(result.Statements) > 0 && result.Statements[0].Changed < rows {
 			return err
 		} else if done < patience {
@@ -176,14 +323,4 @@ func (r *trial) catchUp(ctx context.Context, b *build) error {
 		}
 	}
 	return nil
-}
-
-// dropTracked drops the tracked builds of a trial that has failed. The leader would, too, but until then an expression
-// that has failed for a row would keep that row from being mended.
-func (r *trial) dropTracked(ctx context.Context) {
-	for _, b := range r.builds {
-		if b.Tracked {
-			r.sender.Drop(ctx, b.Build)
-		}
-	}
 }

@@ -1,54 +1,52 @@
 package txn
 
 import (
-	"cmp"
 	"context"
 	"maps"
-	"slices"
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/effect"
+	"polyreme/pgsql/descriptor"
+	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/distribution"
-	"polyreme/raftlog"
-	"polyreme/service/cumulative"
+	"polyreme/pgsql/types"
 	"polyreme/service/statistics"
-	"polyreme/sqlfsm/spill"
-	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/changeset"
 	"polyreme/txn/local"
 	"polyreme/txn/plans"
-	"polyreme/txn/script"
+	"polyreme/txn/tablewriter"
 )
 
 // Local temporary tables
 //
-// The session keeps their definitions in memory (package local) and their rows in pages of its own, which each of its workspaces attaches. So
-// a statement that needs them runs in a workspace. What it does to them is a step of the script like any other, which ROLLBACK TO undoes and a rebase
-// runs again. COMMIT takes the changed pages from the workspace, and gives the log only the other steps (script.ForLog).
-//
-// The system catalogs get the rows of local relations when a statement is about to read them, and only in the workspace.
+// The session keeps their definitions in memory (package local), and their rows in a write buffer of its own, whose tables have no stored rows.
+// Its transactions write there and roll back there as in their own buffers. COMMIT has nothing to do, and the log gets nothing.
 
 // locals is what a session has of its local relations between two transactions.
 type locals struct {
 	state *local.State
-	pages *spill.Pages     // nil while it has no table
 	pins  *locks.Holder    // of what they need (needs.go)
 	unfit *catalog.Catalog // the last that followNeeds has reported an error for
 }
 
-// drop forgets all.
-func (l *locals) drop() {
-	l.pages.Close()
-	l.pins.Release(0)
-	*l = locals{pins: l.pins}
+// dropLocal forgets all.
+func (c *Client) dropLocal() {
+	c.closeLocalRows()
+	c.locals.pins.Release(0)
+	c.locals = locals{pins: c.locals.pins}
+}
+
+func (c *Client) closeLocalRows() {
+	c.buffers.Local.Close()
+	c.buffers.Local = nil
 }
 
 // localState is the state that the next statement sees.
 func (c *Client) localState() *local.State {
 	if c.tx != nil {
-		return c.tx.script.Locals().State
+		return c.tx.local
 	}
 	return c.locals.state
 }
@@ -70,97 +68,27 @@ func (c *Client) followLocal(ctx context.Context, p *Portal) error {
 	return c.Refresh(ctx, p, cat)
 }
 
-// attachLocal gives the workspace the session's local tables. It makes their file if there is none.
-func (t *Transaction) attachLocal() error {
-	if t.locals.pages == nil {
-		t.locals.pages = t.ownSpace().NewPages(sqlite.PageSize, t.Threshold(t.settings.TempBufferBytes))
-	}
-	err := t.space.AttachLocal(t.locals.pages)
-	if err != nil {
-		t.loseWorkspace()
-	}
-	return err
-}
-
-// runOperation runs one operation of a step in the workspace.
-func (t *Transaction) runOperation(st *script.Step, op *raftlog.Operation) (raftlog.StatementResult, error) {
-	if st.Form != script.Statement || !st.Local() {
-		return t.space.Run(op)
-	} else if err := t.attachLocal(); err != nil {
-		return raftlog.StatementResult{}, err
-	}
-	return t.space.RunLocal(op)
-}
-
-// localStep makes the step of DDL or TRUNCATE on local relations.
-func (t *Transaction) localStep(p *Portal) *script.Step {
-	st, now := t.step(p, script.Statement), t.script.Locals()
-	now.State = now.State.Define(cmp.Or(p.Plan.NewCatalog, p.Plan.Catalog).Local(), p.Plan.LocalRestarts)
-	st.Params, st.Operations, st.Sets = p.Params, p.operations(st.Number), &now
-	t.keepLists(p)
-	t.script.MayWrite(p.Plan.MayWrite)
-	return st
-}
-
-// showLocal has the system catalogs and the sequences of the workspace show the local relations, if a statement reads those.
-func (t *Transaction) showLocal(ctx context.Context, p *Portal) error {
-	if !p.Plan.ShowsLocal() {
-		return nil
-	}
-	state := t.localState()
-	if err := t.show(ctx, p, state); err != nil || !p.Plan.Effects.Has(effect.SequenceRows) {
-		return err
-	}
-	for _, s := range state.Sequences() {
-		if err := t.space.ShowSequence(s.Sequence, s.Value, s.Called); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// show adds a step after which the system catalogs have the relations of a state.
-func (t *Transaction) show(ctx context.Context, p *Portal, state *local.State) error {
-	now := t.script.Locals()
-	if now.Shown == state {
-		return nil
-	}
-	cat, err := t.stateCatalog() // It must not be loaded from catalogs with these rows.
-	if err != nil {
-		return err
-	}
-	st := t.step(p, script.Check)
-	st.Shows, st.Sets = local.Show(cmp.Or(t.schema(), cat), now.Shown, state), &script.Locals{State: now.State, Shown: state}
-	if err := t.tryStep(ctx, st); err != nil {
-		return err
-	}
-	t.script.Push(st)
-	return nil
-}
-
-// servesLocal tells whether the workspace of a query has the local relations as a statement needs them, or can get them.
-func (c *Client) servesLocal(p *plans.Plan) bool {
-	t := c.tx
-	if t == nil {
-		return false
-	}
-	s, now := t.spaceOf(c.pinned), t.localState()
-	return s != nil && (s == t.space || s.locals.State == now && (s.locals.Shown == now || !p.ShowsLocal()))
-}
-
-// enterLocal has a workspace stand with all that the session has done. It begins a transaction if there is none.
+// enterLocal has a transaction with a state, in which nothing is held back. It begins one if there is none.
 func (c *Client) enterLocal(ctx context.Context) error {
 	if c.tx == nil {
 		c.Begin(Implicit)
 	}
-	if err := cmp.Or(c.Flush(ctx), c.WriteHeldBack()); err != nil || c.tx.hasWorkspace() {
+	if err := c.Flush(ctx); err != nil {
 		return err
 	}
-	return cmp.Or(c.freshen(ctx), c.tx.ensureWorkspace(ctx))
+	if err := c.WriteHeldBack(); err != nil {
+		return err
+	}
+	if !c.tx.hasRun {
+		if err := c.freshen(ctx); err != nil {
+			return err
+		}
+	}
+	return c.tx.ensureState(ctx)
 }
 
-// AnalyzeLocal is ANALYZE of a local table. p is that statement.
-func (c *Client) AnalyzeLocal(ctx context.Context, p *Portal, table *catalog.Relation) error {
+// AnalyzeLocal is ANALYZE of a local table.
+func (c *Client) AnalyzeLocal(ctx context.Context, table *catalog.Relation) error {
 	if err := c.enterLocal(ctx); err != nil {
 		return err
 	}
@@ -169,16 +97,17 @@ func (c *Client) AnalyzeLocal(ctx context.Context, p *Portal, table *catalog.Rel
 	if err != nil {
 		return err
 	}
-	t.watcher.Begin(ctx, t.space.Conn)
-	found, err := statistics.AnalyzeLocal(t.space.Conn, cat, table)
-	if t.watcher.End(); err != nil {
-		return t.workspaceFailed(ctx, t.space.Err(err))
-	}
-	st, now := t.step(p, script.Check), t.script.Locals()
-	now.State = now.State.Analyzed(table.OID, found)
-	st.Catalog, st.Sets = cat, &now
-	t.script.Push(st)
-	return nil
+	return t.read(ctx, t.state, cat, func(trees storage.Snapshot) error {
+		size, err := measureRows(ctx, trees, table)
+		if err != nil {
+			return err
+		}
+		found, err := statistics.AnalyzeLocal(trees, cat, table, size.Rows, size.Bytes)
+		if err == nil {
+			t.local = t.local.Analyzed(table.OID, found)
+		}
+		return err
+	})
 }
 
 // withLocalStatistics adds those of the local tables of a statement to those of its other tables.
@@ -196,84 +125,45 @@ func (c *Client) withLocalStatistics(p *plans.Plan, others map[uint32]*distribut
 	return all
 }
 
-// measureLocal is cumulative.Measure for a tree of a local table. A function of a query may call it.
-func (c *Client) measureLocal(tree cumulative.Tree) (size cumulative.Size, err error) {
-	if err := c.Amid(c.enterLocal); err != nil {
-		return size, err
-	}
-	conn := c.tx.space.Conn
-	err = conn.OnLocal(func() (err error) {
-		size, err = cumulative.Measure(conn, tree)
-		return err
-	})
-	return size, err
-}
-
-// sealed is what a transaction that commits leaves of the local relations.
-type sealed struct {
-	state *local.State
-	pages *spill.Draft // nil if these stay as they are
-}
-
-// sealLocal is the first part of COMMIT for local relations. It does what ON COMMIT asks for, and takes the changed pages from the workspace.
-// That comes before the entry, since nothing may fail afterwards.
-func (t *Transaction) sealLocal(ctx context.Context) (err error) {
-	if t.created = t.script.Created(); t.localState() == nil {
+// sealLocal is the first part of COMMIT for local relations: it does what ON COMMIT asks for. That comes before the entry, since nothing may fail afterwards.
+func (t *Transaction) sealLocal(ctx context.Context) error {
+	if t.local == nil {
 		return nil
-	} else if err := t.endLocal(ctx); err != nil {
-		return err
 	}
-	if t.sealed.state = t.localState(); !t.sealed.state.Relations().HasRelations() || !t.script.ChangesLocal() {
-		return nil
-	} else if err := t.pinNeeds(ctx, t.sealed.state.Relations()); err != nil {
-		return err
-	}
-	if err = t.ensureWorkspace(ctx); err == nil {
-		err = t.attachLocal()
-	}
-	if err == nil {
-		t.sealed.pages, err = t.space.Conn.SealLocal()
-	}
-	return err
-}
-
-// endLocal drops and empties the local tables with ON COMMIT.
-func (t *Transaction) endLocal(ctx context.Context) error {
 	st, cat, err := t.planOnCommit(ctx, true)
-	if st == nil || err != nil {
+	if st != nil {
+		err = t.changeLocal(ctx, st, cat)
+	}
+	if err != nil || t.local.Relations() == t.locals.state.Relations() {
 		return err
 	}
-	if st.NewCatalog != nil && !st.NewCatalog.Local().HasRelations() { // The pages go as a whole.
-		t.script.Push(t.localStep(&Portal{Plan: plans.New(st, ast.RawStmt{}, "", cat)}))
-		return nil
-	}
-	return t.changeLocal(ctx, st, cat)
+	return t.pinNeeds(ctx, t.local.Relations())
 }
 
 // changeLocal runs a change of local relations that has no statement of the client, and was planned for a catalog.
 func (t *Transaction) changeLocal(ctx context.Context, st *plan.Statement, cat *catalog.Catalog) error {
-	p := &Portal{Plan: plans.New(st, ast.RawStmt{}, "", cat)}
-	if err := cmp.Or(t.protectQueries(p.Plan), t.ensureWorkspace(ctx)); err != nil {
-		return err
-	}
-	_, err := t.runWrite(ctx, p)
+	_, err := t.runDefinition(ctx, &Portal{Plan: plans.New(st, ast.RawStmt{}, "", cat)})
 	return err
 }
 
-// keepLocal gives the session what the transaction has sealed, if that has committed. Its workspaces must be closed.
+// keepLocal gives the session the local relations of a transaction that has committed, and undoes those of any other. Its queries must be closed.
 func (t *Transaction) keepLocal(committed bool) {
-	defines := t.sealed.state.Relations() != t.locals.state.Relations()
+	defines := t.local.Relations() != t.locals.state.Relations()
 	if committed {
-		if t.locals.state = t.sealed.state; t.sealed.pages != nil {
-			t.sealed.pages.Keep()
-		}
+		t.locals.state = t.local
+	} else {
+		t.changes.RollbackTo(t.begun, false)
 	}
-	if defines {
+	if t.changes.Release(t.begun); defines {
 		t.unpinUnneeded()
 	}
-	if t.sealed.pages.Discard(); !t.locals.state.Relations().HasRelations() {
-		t.locals.pages.Close()
-		t.locals.pages = nil
+	if !t.locals.state.Relations().HasRelations() {
+		t.closeLocalRows()
+	} else if t.buffers.Local.Bloated() {
+		if compact, err := t.buffers.Local.Compacted(); err == nil { // Without room for a copy, the old buffer stays.
+			t.closeLocalRows()
+			t.buffers.Local = compact
+		}
 	}
 }
 
@@ -306,34 +196,49 @@ func (c *Client) replicateFor(ctx context.Context, p *Portal) error {
 }
 
 // replicate makes the session's schema a part of the replicated catalog, and with all its local relations too. Their rows keep their rowids.
-func (t *Transaction) replicate(ctx context.Context, p *Portal, all bool) (err error) {
-	state := t.localState()
-	what, rows := &plan.Replica{Local: state.Relations(), All: all}, t.step(p, script.Rows)
-	if err := t.protectQueries(p.Plan); err != nil {
-		return err
-	} else if err := t.ensureWorkspace(ctx); err != nil {
-		return err
-	} else if err := t.show(ctx, p, nil); err != nil {
+func (t *Transaction) replicate(ctx context.Context, p *Portal, all bool) error {
+	what := &plan.Replica{Local: t.local.Relations(), All: all}
+	if !all {
+		_, err := t.writeReplica(ctx, what)
 		return err
 	}
-	if all {
-		what.Sequences = state.Sequences()
-		if err := t.takeLocalRows(ctx, p, what.Local.Relations(), rows); err != nil {
-			return err
-		}
+	what.Sequences = t.local.Sequences()
+	before := t.viewOf(t.state, p.Plan.Catalog)
+	defer before.release()
+	if err := t.changeLocal(ctx, plan.ForgetLocal(p.Plan.Catalog), p.Plan.Catalog); err != nil {
+		return err
 	}
 	creation, err := t.writeReplica(ctx, what)
 	if err != nil {
 		return err
 	}
-	rows.Plan, rows.Catalog = creation.WithoutKeys(), t.withLocal(t.schema()) // A row may come before the one that it refers to.
-	if err := t.tryStep(ctx, rows); err != nil {
+	for _, r := range what.Local.Relations() {
+		if !r.Stored() {
+			continue
+		}
+		// A row may come before the one that it refers to.
+		write := changeset.Write{Plan: creation.WithoutKeys(), Settings: t.settings, Table: descriptor.NewTable(t.schema().RelationByOID(r.OID))}
+		if err := before.Read(func(trees storage.Snapshot) error { return t.copyRows(ctx, trees, write) }); err != nil {
+			return err
+		}
+	}
+	_, err = t.writeReplica(ctx, &plan.Replica{Local: what.Local, Filled: true})
+	return err
+}
+
+// copyRows inserts all rows that the table of a write has in some trees.
+func (t *Transaction) copyRows(ctx context.Context, trees storage.Snapshot, write changeset.Write) error {
+	rows, err := write.Table.Open(trees)
+	if err != nil {
 		return err
 	}
-	if t.push(rows); all {
-		_, err = t.writeReplica(ctx, &plan.Replica{Local: what.Local, Filled: true})
-	}
-	return err
+	return rows.Each(func(rowid int64, row []types.Value) error {
+		if err := context.Cause(ctx); err != nil {
+			return err
+		}
+		write.Changes = append(write.Changes[:0], tablewriter.Change{Place: rowid, New: row})
+		return t.changes.Store(write)
+	})
 }
 
 // writeReplica runs the DDL that plan.Replicate gives, and returns its plan.
@@ -348,17 +253,4 @@ func (t *Transaction) writeReplica(ctx context.Context, what *plan.Replica) (*pl
 		_, err = t.writeNow(ctx, p)
 	}
 	return p.Plan, err
-}
-
-// takeLocalRows gives a step the insertion of all rows of the local tables, and adds one that drops all local relations.
-func (t *Transaction) takeLocalRows(ctx context.Context, p *Portal, relations []*catalog.Relation, rows *script.Step) error {
-	for _, r := range slices.DeleteFunc(slices.Clone(relations), func(r *catalog.Relation) bool { return !r.Stored() }) {
-		rows.Tables = append(rows.Tables, r.OID)
-		if err := t.space.CopyRows(r.OID, t.rowsBytes()/8, func(op raftlog.Operation) error {
-			return cmp.Or(context.Cause(ctx), t.script.SpillRows(t.ownSpace(), rows, []raftlog.Operation{op}))
-		}); err != nil {
-			return t.workspaceFailed(ctx, err)
-		}
-	}
-	return t.changeLocal(ctx, plan.ForgetLocal(p.Plan.Catalog), p.Plan.Catalog)
 }

@@ -1,27 +1,30 @@
 package txn
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec"
+	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/txn/changeset"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
 	"polyreme/txn/rowlocks"
-	"polyreme/txn/script"
 	"polyreme/txn/tablewriter"
+	"polyreme/txn/writebuffer"
 )
 
 // The locks of the rows that a query finds
 //
 // The executor's LockRows asks for them, for FOR UPDATE and its kin and for the rows that a write is about to change. The query keeps the
-// workspace that it began in. If others have changed its rows since that state, a transaction at READ COMMITTED is rebased on the newest state, and
+// state that it began in. If others have changed its rows since that state, a transaction at READ COMMITTED takes the newest state, and
 // the query computes them again from their newest versions, as in PostgreSQL. A transaction that keeps one state fails.
 
 // prepareLocks comes before a statement that locks rows takes its state. The writers of tables that it reads FOR KEY SHARE have to ask for
@@ -54,10 +57,9 @@ func (t *Transaction) shares(p *plans.Plan, table uint32) bool {
 type locker struct {
 	tx       *Transaction
 	portal   *Portal
-	space    *space // that the query runs in
-	writes   int    // Transaction.writes when it began
-	locked   int    // how many rows it has locked
-	advances int    // how often the workspace has needed a newer state for it while it held ranges
+	view     view // that the query reads
+	writes   int  // Transaction.writes when it began
+	locked   int  // how many rows it has locked
 	refusals refusals
 	needed   raftlog.Index // the state that has all that the last holders of its locks did
 }
@@ -78,17 +80,17 @@ type locking struct {
 	own    []bool         // the transaction may have changed it since; nil for none
 	asked  []rowlocks.Row // whose locks it has asked for last
 	last   tableOfRows
-	chains *rowlocks.Chains // nil while the query reads the workspace that the transaction stands on
+	chains *rowlocks.Chains // nil while the query sees what the transaction sees now
 }
 
 // Lock implements exec.Locker.
 func (l *locker) Lock(b *exec.Batch) error {
 	t := l.tx
 	ctx := t.Running()
-	k := &locking{locker: l, Batch: b, ctx: ctx, query: t.stepping, before: len(t.locks.Items()), foundAt: l.space.Index}
+	k := &locking{locker: l, Batch: b, ctx: ctx, query: t.stepping, before: len(t.locks.Items()), foundAt: l.view.Index}
 	k.back = t.aside()
 	defer func() { k.back() }()
-	if err := cmp.Or(t.makeRoom(), t.ensureWorkspace(ctx)); err != nil {
+	if err := t.ensureState(ctx); err != nil {
 		return err
 	}
 	k.list()
@@ -113,26 +115,20 @@ func (l *locker) Lock(b *exec.Batch) error {
 		} else if !stale || t.oneSnapshot() {
 			return k.finish(chosen, skips, stale)
 		}
-		if t.locks.Ranges() > 0 {
-			k.advances++
-		}
+
 		if err := k.advance(); err != nil {
 			return err
 		}
 	}
 }
 
-// rangeAdvancesMax is how often a large statement takes a newer state before it locks all rows of its table in the place of ranges. Each time it
-// may have to write all changes so far again, so a statement that others keep overtaking would never end.
-const rangeAdvancesMax = 4
-
 // ErrRedefined ends a query that has waited for a row, and finds that its table has been dropped or altered meanwhile. That can only happen
 // after a fault has taken the lock of the table.
 var ErrRedefined = errSchemaConflict()
 
-// advance gives the transaction a workspace with the newest state. The query keeps its own.
+// advance gives the transaction the newest state. The query keeps its own.
 func (k *locking) advance() error {
-	if err := k.tx.rebaseAmid(k.ctx); err != nil {
+	if err := k.tx.advance(k.ctx); err != nil {
 		return err
 	}
 	return k.checkTables()
@@ -163,9 +159,9 @@ func (k *locking) list() {
 		}
 		k.spans = append(k.spans, [2]int{from, len(k.rows)})
 	}
-	for i := 0; t.writes != k.writes && t.space != k.space && i < len(k.rows); i++ {
+	for i := 0; t.writes != k.writes && i < len(k.rows); i++ {
 		row := k.rows[i]
-		k.own = append(k.own, !row.Changes && (!k.isShared(k.space, row) || t.locks.Covers(locks.Item{Key: row.Key, Mode: locks.ForNoKeyUpdate})))
+		k.own = append(k.own, !row.Changes && (!k.isShared(row) || t.locks.Covers(locks.Item{Key: row.Key, Mode: locks.ForNoKeyUpdate})))
 	}
 }
 
@@ -185,26 +181,26 @@ func (k *locking) tableOf(row rowlocks.Row) *tableOfRows {
 	return &k.last
 }
 
-// isShared tells whether other transactions see a row of a workspace.
-func (k *locking) isShared(in *space, row rowlocks.Row) bool {
-	return k.tableOf(row).shared && !k.isNew(in, row)
+// isShared tells whether other transactions see a row.
+func (k *locking) isShared(row rowlocks.Row) bool {
+	return k.tableOf(row).shared && !k.isNew(row)
 }
 
-// isNew tells whether the transaction has inserted a row of a workspace itself.
-func (k *locking) isNew(in *space, row rowlocks.Row) bool {
-	return in.Numbers(row.Key.Relation, row.Key.Row) || tablewriter.Inserted(k.tx.locks, k.tableOf(row).relation, row.Key.Row)
+// isNew tells whether the transaction has inserted a row itself.
+func (k *locking) isNew(row rowlocks.Row) bool {
+	return k.tx.changes.Provisional(k.tableOf(row).relation, row.Key.Row) || tablewriter.Inserted(k.tx.locks, k.tableOf(row).relation, row.Key.Row)
 }
 
-// follow finds the rows in the workspace that the transaction stands on, and gives up the locks of the places that they have left.
+// follow finds the rows in the present state of the transaction, and gives up the locks of the places that they have left.
 func (k *locking) follow() {
 	t := k.tx
-	if t.space == k.space {
+	if t.state.Index == k.foundAt && t.writes == k.writes {
 		return
 	}
 	if k.chains == nil {
-		k.chains = rowlocks.NewChains(t.node.Store, k.space.Workspace, k.rows, k.portal.byKey.began(k.portal))
+		k.chains = rowlocks.NewChains(t.node.Store, k.rows, max(k.foundAt, k.portal.byKey.began(k.portal)))
 	}
-	k.chains.Follow(t.space.Workspace)
+	k.chains.Follow(t.state.Index)
 	k.chains.DropLeft(t.locks, k.before)
 }
 
@@ -213,10 +209,10 @@ func (k *locking) sharedRows(rows []rowlocks.Row, candidate int) []rowlocks.Row 
 	for i := k.spans[candidate][0]; i < k.spans[candidate][1]; i++ {
 		row, there := k.rows[i], true
 		if k.chains != nil {
-			row, there = k.chains.Now(i, k.tx.space.Workspace)
+			row, there = k.chains.Now(i)
 		}
 		done := row.Changes && k.tableOf(row).covered && !k.tx.oneSnapshot() // nothing is left to ask or to compare
-		if there && !done && k.isShared(k.tx.space, row) {
+		if there && !done && k.isShared(row) {
 			rows = append(rows, row)
 		}
 	}
@@ -262,7 +258,7 @@ func (k *locking) choose(skips bool) (chosen []int, g locks.Grant, err error) {
 }
 
 // acquire takes the other locks of some candidates in their order, and waits for them or fails as they say. stale tells that the
-// transaction's workspace lacks what the last holders of these, or of those in g, have done.
+// transaction's state lacks what the last holders of these, or of those in g, have done.
 func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 	t, p := k.tx, k.portal.Plan
 	rows := slices.DeleteFunc(k.rowsOf(chosen), func(row rowlocks.Row) bool { return row.Wait == ast.LockWaitSkip })
@@ -281,14 +277,14 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 		if r.Items = rowlocks.ItemsOf(rows[:n]); rows[0].Wait == ast.LockWaitError {
 			r.Wait = locks.Fail
 		} else {
-			r.Items = rowlocks.Condensed(t.locks, k.locked, r.Items, k.advances < rangeAdvancesMax)
+			r.Items = rowlocks.Condensed(t.locks, k.locked, r.Items)
 		}
 		r.Inherits = k.portal.byKey != nil && k.portal.byKey.heir && len(k.asked) == 1 && r.Items[0].Key.Scope == locks.OneRow && r.Items[0].Mode == locks.ForNoKeyUpdate
 		unsure := k.portal.byKey != nil && !k.portal.byKey.asked
 		if unsure && p.Conditional {
 			r.Wait = locks.Fail
 		}
-		got, err := t.lockFound(k.ctx, &k.refusals, t.space.Index, r)
+		got, err := t.lockFound(k.ctx, &k.refusals, t.state.Index, r)
 		if g.Join(got); g.Moved && !p.Rival {
 			return false, errMoved()
 		} else if unsure && (got.Outcome == locks.Busy || got.Outcome == locks.Outdated && !got.Waited && !p.ByRowID) {
@@ -299,7 +295,7 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 		rows = rows[n:]
 	}
 	if k.portal.byKey.note(k.asked, g); gone >= 0 {
-		return false, script.Conflict(nil)
+		return false, rowlocks.ErrUpdated()
 	} else if g.Inherited != nil {
 		return false, errInherited
 	}
@@ -309,7 +305,7 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 	if err := t.reachIndex(k.ctx, k.needed); err != nil {
 		return false, err
 	}
-	return g.Outcome == locks.Outdated || t.space.Index < k.needed && t.node.Store.Changed(p.Touches, t.space.Index), nil
+	return g.Outcome == locks.Outdated || t.state.Index < k.needed && t.node.Store.Changed(p.Touches, t.state.Index), nil
 }
 
 // revise has the query compute the pending candidates again whose rows are not as it has found them. It drops those that the
@@ -319,16 +315,27 @@ func (k *locking) revise() error {
 	if k.chains == nil || k.own == nil && (t.oneSnapshot() || !t.node.Store.Changed(k.portal.Plan.ReadsRelations, k.foundAt)) {
 		return nil
 	}
+	return k.view.Read(func(found storage.Snapshot) error {
+		return t.read(k.ctx, t.state, k.portal.Plan.Catalog, func(now storage.Snapshot) error {
+			return k.reviseBy(&rowlocks.Versions{Catalog: k.portal.Plan.Catalog, Found: found, Now: now})
+		})
+	})
+}
+
+func (k *locking) reviseBy(rows *rowlocks.Versions) error {
 	for n := range k.Candidates {
 		c, versions := &k.Candidates[n], []*exec.Version(nil)
 		for i := k.spans[n][0]; i < k.spans[n][1] && c.Verdict == exec.Pending; i++ {
-			now, differs, err := k.chains.Newest(i, k.portal.Plan.Catalog, t.space.Workspace)
+			now, differs, err := k.chains.Newest(i, rows)
 			switch {
 			case err != nil:
 				return err
 			case differs && (k.own != nil && k.own[i] || k.Marks[k.marks[i]].ByPlace):
 				c.Verdict = exec.Dropped
-			case differs && k.rows[i].Changes && now.RowID == k.rows[i].Key.Row && k.isOwn(now): // the write finds out, as it does without a wait
+			case differs && k.rows[i].Changes && now.RowID == k.rows[i].Key.Row && k.isOwn(now):
+				if err := k.checkOwnChange(i, rows); err != nil {
+					return err
+				}
 			case differs || c.Revised:
 				if versions == nil {
 					versions = make([]*exec.Version, len(k.Marks))
@@ -345,6 +352,32 @@ func (k *locking) revise() error {
 	return nil
 }
 
+// checkOwnChange is for a row that the transaction has written since the statement found it. Mostly the table writer decides on such a row, by
+// the first of these versions. But if others had changed the row before, PostgreSQL goes by the last one. A statement writes a row only once, so a
+// second version is that of a function.
+func (k *locking) checkOwnChange(i int, rows *rowlocks.Versions) error {
+	row := k.rows[i]
+	own := k.tx.changes.Table(k.tableOf(row).relation)
+	if own == nil || own.Created() || !k.isShared(row) {
+		return nil
+	} else if twice, err := own.ChangedTwice(row.Key.Row, k.view.at.rows); !twice {
+		return err
+	}
+	stored := &rowlocks.Versions{Catalog: rows.Catalog, Found: writebuffer.Stored(rows.Found), Now: writebuffer.Stored(rows.Now)}
+	if now, differs, err := k.chains.Newest(i, stored); err != nil || !differs || now.Values == nil {
+		return err
+	} else if _, deletes := k.portal.Plan.Raw.Stmt.(*ast.DeleteStmt); deletes {
+		return ErrModified("deleted")
+	}
+	return ErrModified("updated")
+}
+
+// ErrModified is the error for a row that a function has changed while its statement was about to.
+func ErrModified(verb string) error {
+	return pgerr.New(pgerr.TriggeredDataChangeViolation, "tuple to be %s was already modified by an operation triggered by the current command", verb).
+		WithHint("Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to other rows.")
+}
+
 // isOwn tells whether the transaction itself has written a version of a row.
 func (k *locking) isOwn(v exec.Version) bool {
 	return v.Values != nil && v.Values[len(v.Values)-1].Identical(types.IntValue(k.tx.RowVersion()))
@@ -354,7 +387,10 @@ func (k *locking) isOwn(v exec.Version) bool {
 func (k *locking) within(run func() error) error {
 	k.back()
 	defer func() { k.back = k.tx.aside() }()
-	return run()
+	if err := run(); err != nil {
+		return err
+	}
+	return k.tx.ensureState(k.ctx) // Its functions may have given the state up.
 }
 
 // finish ends a call whose chosen candidates have their locks. stale tells that the transaction's one state lacks what their last holders did.
@@ -383,44 +419,69 @@ func (k *locking) finish(chosen []int, skips, stale bool) error {
 	return t.keepLocked(k.ctx, k.portal, rows, stale)
 }
 
-// keepLocked makes some locked rows a step. Should a fault take the locks, the log finds that the rows are not what the client was shown.
+// keepLocked follows the locks of some rows. Should a fault take these, the log finds that the rows are not what the client was shown.
 // A write sees to that itself for those that it changes.
 func (t *Transaction) keepLocked(ctx context.Context, p *Portal, rows []rowlocks.Row, stale bool) error {
-	kept := slices.DeleteFunc(slices.Clone(rows), func(row rowlocks.Row) bool { return row.Changes })
-	if len(kept) > 0 {
-		if err := t.expectRows(ctx, p, rowlocks.ItemsOf(kept), !stale); err != nil {
+	if stale {
+		if err := t.checkLocked(ctx, rows); err != nil {
 			return err
-		} else if stale {
-			return t.validateEarly(ctx)
 		}
 	}
-	if !stale || len(rows) == 0 {
+	kept := rowlocks.ItemsOf(slices.DeleteFunc(slices.Clone(rows), func(row rowlocks.Row) bool { return row.Changes }))
+	if len(kept) == 0 {
+		return nil
+	} else if t.changes.ExpectedBytes() > t.ledgerBytes() && (!t.comparesReads() || len(t.savepoints) == 0) {
+		t.trustsLocks = true
 		return nil
 	}
-	if !t.repeatableRead() { // The table writer finds out.
-		return nil
-	}
-	changed, err := t.changedRows(ctx, rowlocks.ItemsOf(rows)) // before a trigger sees them
-	if err != nil || len(changed) == 0 {
-		return err
-	} else if rowlocks.Deleted(ctx, t.node.Store, changed[0].Key) {
-		return script.Deleted()
-	}
-	return script.Conflict(nil)
+	return t.expectRows(ctx, p.Plan, kept, stale)
 }
 
-// expectRows adds a step by which the log finds that some rows are not as they are now. guarded is script.Step.Guarded.
-func (t *Transaction) expectRows(ctx context.Context, p *Portal, rows []locks.Item, guarded bool) error {
-	st := t.step(p, script.Check)
-	st.Operations, st.Tables = rowlocks.Checks(p.Plan, st.Number, rows)
-	t.equipLog(st)
-	if _, err := t.run(ctx, st, st.Operations); err != nil {
+// checkLocked fails if others have changed one of some rows since the one state of the transaction. That comes before a trigger sees them.
+func (t *Transaction) checkLocked(ctx context.Context, rows []rowlocks.Row) error {
+	changed, err := t.changedRows(ctx, rowlocks.ItemsOf(rows))
+	for _, it := range changed {
+		deleted := rowlocks.Deleted(ctx, t.node.Store, it.Key)
+		if deleted && rows[0].Changes {
+			return rowlocks.ErrDeleted()
+		} else if deleted || it.Mode != locks.ForKeyShare {
+			return rowlocks.ErrUpdated()
+		}
+	}
+	return err
+}
+
+// expectRows has the log find it if some stored rows are not as they are now. stale tells that the state of the transaction may have older ones.
+func (t *Transaction) expectRows(ctx context.Context, p *plans.Plan, rows []locks.Item, stale bool) (err error) {
+	s := t.state
+	if stale || t.oneSnapshot() && s.Schema != t.node.Store.SchemaVersion() {
+		if s, err = t.newestState(ctx); err != nil {
+			return err
+		}
+		defer s.release()
+	}
+	cat, err := t.catalogOf(s)
+	if err != nil {
 		return err
 	}
-	for i := range st.Operations {
-		st.Operations[i].Returns = false // the log needs the digest only
+	checks, tables := rowlocks.Checks(p, cat, rows)
+	for i := 0; err == nil && i < len(checks); i++ {
+		x := changeset.Expectation{Operation: checks[i], Plan: p, Settings: t.settings, Tables: tables[i:][:1]}
+		if x.Expect, _, err = t.digest(ctx, s, &x); err == nil {
+			t.changes.Expect(x)
+		}
 	}
-	st.Guarded = guarded
-	t.push(st)
-	return nil
+	return err
+}
+
+// digest is sqlfsm.Reader.Digest for the query of an expectation.
+func (t *Transaction) digest(ctx context.Context, s *state, x *changeset.Expectation) (digest []byte, work int64, err error) {
+	defer func(now *settings.State) { t.settings = now }(t.settings)
+	t.settings = x.Settings
+	t.equipReader(s.Env, x.Plan.Catalog)
+	err = t.watching(ctx, s, func() (err error) {
+		digest, work, err = s.Digest(&x.Operation)
+		return err
+	})
+	return digest, work, err
 }

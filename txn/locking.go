@@ -15,7 +15,6 @@ import (
 	"polyreme/raftlog"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
-	"polyreme/txn/script"
 )
 
 // Admit takes the locks of the tables of a statement. Where that has changed what its names mean, the
@@ -26,7 +25,7 @@ func (c *Client) Admit(ctx context.Context, p *Portal) error {
 	for p.Plan.ForPart == 0 && p.Plan.ForCall == 0 && len(p.Plan.TableLocks) > 0 {
 		was := p.Plan
 		_, free := c.locks.Try(was.TableLocks)
-		if t := c.tx; !free && !was.AsStatement() || t != nil && t.reader != nil && was.Kind != plan.Read {
+		if !free && !was.AsStatement() || c.tx.hasSnapshot() && was.Kind != plan.Read {
 			if err := c.planForNewest(ctx, p); err != nil {
 				return err
 			}
@@ -88,7 +87,7 @@ func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.It
 		}
 		return c.lockAndRefresh(ctx, p, items[names:])
 	}
-	first, waits := c.tx != nil && c.tx.reader == nil, c.waits
+	first, waits := !c.tx.hasSnapshot(), c.waits
 	if err := c.lockBehindSnapshot(ctx, p.Plan, items); err != nil {
 		return err
 	}
@@ -107,8 +106,8 @@ func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.It
 	if names == 0 && c.waits != waits {
 		err = p.Plan.NameTaken(err)
 	}
-	if err == nil && first && c.tx.reader != nil {
-		return c.tx.dropUnfitSnapshot(ctx, p.Plan)
+	if err == nil && first && c.tx.hasSnapshot() && !c.tx.changesSchema() {
+		return c.tx.dropUnfitSnapshot(p.Plan)
 	}
 	return err
 }
@@ -143,8 +142,8 @@ func (c *Client) Unlock() {
 // see an old state does not depend on the leader for that.
 func (c *Client) lockTables(ctx context.Context, items []locks.Item, wait locks.Wait, query bool) error {
 	r := locks.Request{Items: items, Wait: wait, Patience: c.settings.CommitTimeout, Jumps: c.settings.Level.Has(level.LockRules)}
-	if t := c.tx; t != nil && len(t.script.Made) > 0 {
-		r.Items = slices.DeleteFunc(slices.Clone(items), func(it locks.Item) bool { return t.script.Made[it.Key.Relation] })
+	if t := c.tx; t != nil && len(t.changes.Made) > 0 {
+		r.Items = slices.DeleteFunc(slices.Clone(items), func(it locks.Item) bool { return t.changes.Made[it.Key.Relation] })
 	}
 	var barred []uint32 // to writers, from now on
 	for _, it := range r.Items {
@@ -173,7 +172,7 @@ func (c *Client) lockTables(ctx context.Context, items []locks.Item, wait locks.
 	}
 	cat, err := c.node.Catalogs.Newest(ctx)
 	for i := 0; err == nil && i < len(barred); i++ {
-		c.lockedAt[barred[i]] = lockedTable{g.AsNewAs(), cat.RelationByOID(barred[i])}
+		c.lockedAt[barred[i]] = lockedTable{max(g.AsNewAs(), c.index), cat.RelationByOID(barred[i])}
 	}
 	return err
 }
@@ -192,20 +191,20 @@ func (t *Transaction) lockRows(ctx context.Context, r locks.Request) (locks.Gran
 	if g.Inherited == nil { // An heir has the row without waiting for that state.
 		t.index = max(t.index, t.lastHeld(g))
 	}
-	if err != nil || !t.repeatableRead() || r.Wait == locks.Skip || t.reader == nil || t.index <= t.reader.Index {
+	if err != nil || !t.repeatableRead() || r.Wait == locks.Skip || t.state == nil || t.index <= t.state.Index {
 		return g, err
 	}
 	if err := t.reachIndex(ctx, t.index); err != nil {
 		return g, err
 	}
-	updated, deleted := rowlocks.Since(t.node.Store, t.reader.Index, slices.DeleteFunc(slices.Clone(r.Items), t.lacksRow), g.ForUpdate)
+	updated, deleted := rowlocks.Since(t.node.Store, t.state.Index, slices.DeleteFunc(slices.Clone(r.Items), t.lacksRow), g.ForUpdate)
 	if !updated && deleted != nil { // a new row with the same values may have the place of one
 		var differ []locks.Item
 		differ, err = t.changedRows(ctx, deleted)
 		updated = len(differ) < len(deleted)
 	}
 	if err == nil && updated {
-		err = script.Conflict(nil)
+		err = rowlocks.ErrUpdated()
 	}
 	return g, err
 }
@@ -281,10 +280,10 @@ func errMoved() error {
 
 // private tells whether nobody else can change a table, or lock its rows.
 func (t *Transaction) private(table uint32) bool {
-	return t.script.Made[table] || t.locks.Has(locks.OnTable(table, locks.AccessExclusive)) || t.locks.Has(locks.OnTable(table, locks.Exclusive))
+	return t.changes.Made[table] || t.locks.Has(locks.OnTable(table, locks.AccessExclusive)) || t.locks.Has(locks.OnTable(table, locks.Exclusive))
 }
 
-// scope returns what package rowlocks needs to know of a statement in the current workspace.
+// scope returns what package rowlocks needs to know of a statement.
 func (t *Transaction) scope(p *plans.Plan) rowlocks.Scope {
-	return rowlocks.Scope{Workspace: t.space.Workspace, Holder: t.locks, Plan: p, Private: t.private}
+	return rowlocks.Scope{Provisional: t.changes.Provisional, Holder: t.locks, Plan: p, Private: t.private}
 }

@@ -13,7 +13,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/notify"
-	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm"
 )
 
 // What the client knows of the log: its writes, and how new the states are that it reads.
@@ -131,7 +131,7 @@ func (c *Client) awaitOwn(ctx context.Context, e *raftlog.Entry, index raftlog.I
 // freshen waits until this node is as new as the session's consistency level
 // asks. A block that has its snapshot already keeps it.
 func (c *Client) freshen(ctx context.Context) error {
-	if c.tx != nil && c.tx.reader != nil {
+	if c.tx.hasSnapshot() {
 		return nil
 	}
 	return c.reach(ctx, raftlog.Interest{})
@@ -202,7 +202,7 @@ func Failure(ctx context.Context, err error) error {
 	if errors.As(err, &e) {
 		return e
 	}
-	if cause := context.Cause(ctx); cause != nil && (errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, sqlite.ErrInterrupted)) {
+	if cause := context.Cause(ctx); cause != nil && (errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, sqlfsm.ErrInterrupted)) {
 		return cause
 	}
 	return pgerr.From(err)

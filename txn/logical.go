@@ -2,7 +2,6 @@ package txn
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -13,8 +12,6 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/advisorylock"
 	"polyreme/sqlfsm"
-	"polyreme/txn/plans"
-	"polyreme/txn/script"
 )
 
 // What logical replication needs of a client and its transactions.
@@ -61,11 +58,11 @@ func (t *Transaction) CannotPin() string {
 
 // Pin makes the newest state of this node the transaction's snapshot, and returns its place in the change stream.
 func (t *Transaction) Pin(ctx context.Context) (changes.LSN, error) {
-	if err := t.takeSnapshot(ctx); err != nil {
+	if err := t.ensureState(ctx); err != nil {
 		return 0, err
 	}
 	t.reads.shown = true
-	return t.reader.Position()
+	return t.state.Position()
 }
 
 // SetOrigin says that the client's transactions are replayed from an origin, which moves with each of them that writes. nil ends that.
@@ -89,10 +86,10 @@ func (t *Transaction) addOrigin(e *raftlog.Entry, statement int) error {
 func (c *Client) CurrentSnapshot() (none types.Value, err error) {
 	var s sqlfsm.XactSnapshot
 	switch q := c.stepping; {
-	case q != nil && q.Conn().InSnapshot():
-		s, err = sqlfsm.SnapshotOf(q.Conn())
-	case c.tx != nil && c.tx.reader != nil:
-		s, err = sqlfsm.SnapshotOf(c.tx.reader.Conn)
+	case q != nil && q.Conn.InSnapshot():
+		s, err = sqlfsm.SnapshotOf(q.Conn)
+	case c.tx.hasSnapshot():
+		s, err = sqlfsm.SnapshotOf(c.tx.state.Conn)
 	default: // The query reads no table.
 		s, err = c.newestSnapshot(c.Running())
 	}
@@ -120,15 +117,15 @@ func (c *Client) newestSnapshot(ctx context.Context) (s sqlfsm.XactSnapshot, err
 }
 
 // HasWritten tells whether the transaction has changed anything.
-func (t *Transaction) HasWritten() bool { return t.script.Writes() }
+func (t *Transaction) HasWritten() bool { return t.changes.Writes() }
 
-// EmitMessage makes a message for logical decoding a step of the transaction. p is the plan of any query.
-func (t *Transaction) EmitMessage(ctx context.Context, p *plans.Plan, prefix string, content []byte) error {
-	if err := cmp.Or(t.Flush(ctx), t.writeHeldBack(nil), t.makeRoom()); err != nil {
+// EmitMessage adds a message for logical decoding to the changes of the transaction.
+func (t *Transaction) EmitMessage(ctx context.Context, prefix string, content []byte) error {
+	if err := t.Flush(ctx); err != nil {
 		return err
 	}
-	st := t.step(&Portal{Plan: p}, script.Rows)
-	st.Operations = []raftlog.Operation{sqlfsm.Message(prefix, content)}
-	t.script.Push(st)
-	return nil
+	if err := t.writeHeldBack(nil); err != nil {
+		return err
+	}
+	return t.changes.Emit(t.settings, prefix, content)
 }

@@ -52,7 +52,7 @@ func (t *Transaction) SetModes(m ast.TransactionModes) error {
 
 // started tells whether a statement of the transaction has seen data.
 func (t *Transaction) started() bool {
-	return t.queried || t.inWorkspace() || t.reader != nil || len(t.script.Steps) > 0
+	return t.queried || t.hasRun || t.changes.Writes()
 }
 
 func errMode(message string) error { return pgerr.New(pgerr.ActiveSQLTransaction, "%s", message) }

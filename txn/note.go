@@ -8,7 +8,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
-	"polyreme/txn/script"
+	"polyreme/txn/changeset"
 )
 
 // deedsMax bounds a note. Beyond it one more deed says that there are others.
@@ -21,20 +21,23 @@ func (t *Transaction) note(ctx context.Context) []byte {
 		return nil
 	}
 	n := raftlog.Note{Database: cat.Current().Name}
-	n.Role, _ = t.script.Steps[0].Settings.Get("session_authorization")
-	for _, st := range t.script.Steps {
+	n.Role, _ = t.firstSettings().Get("session_authorization")
+	tallies := t.changes.Tallies()
+	for i, st := range t.changes.Statements {
+		for ; len(tallies) > 0 && tallies[0].After <= i; tallies = tallies[1:] {
+			noteRows(&n, tallies[0])
+		}
 		switch {
-		case st.Form == script.Check || st.Plan.Temporary || st.Local():
-		case len(n.Deeds) >= deedsMax:
-			deed(&n, "…", "")
-		case st.Form == script.Rows:
-			noteRows(&n, st)
+		case st.Plan.Temporary:
 		case st.Plan.Kind == plan.Schema || st.Plan.Target == 0:
 			deed(&n, t.host.Redacted(st.Plan), "")
 		default:
-			d := deed(&n, st.Plan.Command(), tableName(st.Catalog.RelationByOID(st.Plan.Target)))
+			d := deed(&n, st.Plan.Command(), tableName(st.Plan.Catalog.RelationByOID(st.Plan.Target)))
 			d.Statements = append(d.Statements, st.Number)
 		}
+	}
+	for _, tally := range tallies {
+		noteRows(&n, tally)
 	}
 	if len(n.Deeds) == 0 {
 		return nil
@@ -42,24 +45,23 @@ func (t *Transaction) note(ctx context.Context) []byte {
 	return n.Encode()
 }
 
-// noteRows counts the row changes of a step.
-func noteRows(n *raftlog.Note, st *script.Step) {
-	weights := st.Weights()
-	for _, table := range st.Tables {
-		count := func(command string, rows int64) {
-			if rows > 0 {
-				deed(n, command, tableName(st.Catalog.RelationByOID(table))).Rows += rows
-			}
+// noteRows counts some row changes.
+func noteRows(n *raftlog.Note, t changeset.Tally) {
+	count := func(command string, rows int64) {
+		if rows > 0 && !t.Table.IsTemporary() {
+			deed(n, command, tableName(t.Table)).Rows += rows
 		}
-		w := weights[catalog.TablePhysical(table)]
-		count("UPDATE", w.Updated)
-		count("DELETE", w.Deleted)
-		count("INSERT", w.Inserted)
 	}
+	count("UPDATE", t.Updated)
+	count("DELETE", t.Deleted)
+	count("INSERT", t.Inserted)
 }
 
 // deed returns that of a command and a table, which it adds to the note if it is new.
 func deed(n *raftlog.Note, command, table string) *raftlog.Deed {
+	if len(n.Deeds) >= deedsMax {
+		command, table = "…", ""
+	}
 	at := slices.IndexFunc(n.Deeds, func(d raftlog.Deed) bool { return d.Command == command && d.Table == table })
 	if at < 0 {
 		at, n.Deeds = len(n.Deeds), append(n.Deeds, raftlog.Deed{Command: command, Table: table})

@@ -6,33 +6,30 @@ import (
 	"slices"
 
 	"polyreme/locks"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
+	"polyreme/pgsql/exec/storage"
 	"polyreme/raftlog"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
-	"polyreme/txn/script"
+	"polyreme/txn/writebuffer"
 )
 
 // Rows that are in a statement's way
 //
 // A row that has a new key already, or refers to one that is to go, counts as it is now, whatever the snapshot has. If
-// others have changed it since, a transaction at SERIALIZABLE is rebased. One at REPEATABLE READ takes the row out of its
-// workspace, and the newest state decides. PostgreSQL goes on showing the old row, even beside a new
-// one with its key. So the workspace keeps it in a table of rows that are gone, which later searches read, too. Who wants
-// to lock or change such a row gets 40001.
+// others have changed it since, a transaction at SERIALIZABLE takes the newest state. One at REPEATABLE READ hides the row of its
+// snapshot, and the newest state decides. PostgreSQL goes on showing the old row, even beside a new one with its key. So the
+// transaction keeps it in a table of rows that are gone, which later searches read, too. Who wants to lock or change such a row gets 40001.
 
-// clearWay gives a transaction that keeps one state a workspace without those of some rows that others have changed,
-// and with no more than so many steps. It does nothing where there is no such row.
-func (t *Transaction) clearWay(ctx context.Context, p *plans.Plan, rows []locks.Item, steps int) (cleared bool, err error) {
+// clearWay has a transaction that keeps one state get past those of some rows that others have changed. It forgets all but so many of its
+// reads. It does nothing where there is no such row.
+func (t *Transaction) clearWay(ctx context.Context, p *plans.Plan, rows []locks.Item, reads int) (cleared bool, err error) {
 	if rows, err = t.outdatedRows(ctx, p, rows); len(rows) == 0 {
 		return false, err
 	}
-	if t.script.Len() > steps {
-		if !t.script.CutTo(steps) {
-			return false, script.Conflict(nil)
-		}
-		t.closeSpace()
-	}
-	return true, t.remove(ctx, p, rows)
+	t.reads.cut(reads)
+	return true, t.evict(ctx, rows)
 }
 
 // outdatedRows returns those of some rows in a statement's way that others have changed, if the transaction can get past them.
@@ -51,39 +48,66 @@ func (t *Transaction) outdatedRows(ctx context.Context, p *plans.Plan, rows []lo
 		return it.Key == t.awaitedRow && (p.Rival || it.Mode == locks.ForKeyShare)
 	}
 	if slices.ContainsFunc(rows, settled) {
-		return nil, script.Conflict(nil)
+		return nil, rowlocks.ErrUpdated()
 	}
 	return rows, nil
 }
 
-// remove gives the transaction a workspace without such rows. If it has one, that must have nothing but the steps of the script.
-func (t *Transaction) remove(ctx context.Context, p *plans.Plan, rows []locks.Item) error {
-	if t.repeatableRead() {
-		st := t.step(&Portal{Plan: p}, script.Check)
-		st.Removes = script.InOrder(rows)
-		st.OnSnapshot = rowlocks.Removal(st.Removes)
-		t.script.Push(st)
-		// A statement may come here for each row, and must not replay all that it has done each time.
-		if t.hasWorkspace() && t.onSnapshot() && len(t.space.open) == 0 {
-			err := (&replayer{tx: t}).run(ctx, st)
-			if err != nil {
-				t.loseWorkspace()
-			}
-			return err
-		}
+// evict takes such rows out of what the transaction sees of their tables.
+func (t *Transaction) evict(ctx context.Context, rows []locks.Item) error {
+	if !t.repeatableRead() {
+		return t.advance(ctx)
 	}
-	t.closeSpace()
-	return t.ensureWorkspace(ctx)
+	cat, err := t.Catalog(ctx)
+	for i := 0; err == nil && i < len(rows); i++ {
+		table := descriptor.NewTable(cat.RelationByOID(rows[i].Key.Relation))
+		err = t.read(ctx, t.state, cat, func(trees storage.Snapshot) error { return t.evictRow(trees, table, rows[i].Key.Row) })
+	}
+	return err
+}
+
+func (t *Transaction) evictRow(trees storage.Snapshot, table *descriptor.Table, rowid int64) error {
+	stored, err := table.Open(trees)
+	if err != nil {
+		return errSchemaConflict() // The snapshot cannot show the newest columns.
+	}
+	row, err := stored.Fetch(rowid)
+	if row == nil || err != nil {
+		return err
+	}
+	adopted, oid := t.adopting(), table.Relation.OID
+	gone := adopted.Table(catalog.GonePhysical(oid))
+	if gone == nil {
+		if gone, err = adopted.Create(catalog.GonePhysical(oid)); err != nil {
+			return err
+		} else if t.state.evicted == nil {
+			t.state.evicted = map[uint32]*catalog.Relation{}
+		}
+		t.state.evicted[oid] = table.Relation
+	}
+	if err := gone.Insert(&writebuffer.Change{RowID: rowid, Fields: gone.Fields(table.Names), Values: row}); err != nil {
+		return err
+	}
+	hidden, err := adopted.Open(table.Tree.Name)
+	if err != nil {
+		return err
+	}
+	return hidden.Delete(&writebuffer.Change{RowID: rowid})
 }
 
 // showGone has a statement planned so that it finds the rows that are gone.
 func (t *Transaction) showGone(ctx context.Context, p *Portal) error {
-	gone := t.script.Gone(p.Plan.ReadsRelations)
+	var gone []uint32
+	for _, oid := range p.Plan.ReadsRelations {
+		if was := t.state.evicted[oid]; was != nil && t.state.adopted.Table(catalog.GonePhysical(oid)) != nil && !t.changes.Table(was).Created() {
+			gone = append(gone, oid)
+		}
+	}
 	if p.Plan.ForPart > 0 || slices.Equal(gone, p.Plan.Gone) || !p.Plan.Searches() || p.Plan.AsStatement() {
 		return nil
 	}
-	if t.script.Reshapes(gone) {
-		return script.Conflict(nil)
+	if slices.ContainsFunc(gone, func(oid uint32) bool { return !plans.SameRows(t.state.evicted[oid], p.Plan.Catalog.RelationByOID(oid)) }) {
+		return rowlocks.ErrUpdated()
 	}
 	with := *p.Plan
 	with.Gone = gone
@@ -96,7 +120,7 @@ func (t *Transaction) showGone(ctx context.Context, p *Portal) error {
 
 // AwaitRows waits, by some locks that it does not keep, for those who are changing rows that are in the way of a
 // write. again tells that the transaction sees another state now, where they may be gone. What it has read
-// since so many Changes, to find them, does not count then.
+// since so many Reads, to find them, does not count then.
 func (t *Transaction) AwaitRows(ctx context.Context, p *plans.Plan, waits []locks.Item, since int) (again bool, err error) {
 	defer t.aside()()
 	defer t.locks.Cut(len(t.locks.Items()))
@@ -109,11 +133,11 @@ func (t *Transaction) AwaitRows(ctx context.Context, p *plans.Plan, waits []lock
 	if stale, err := t.outdated(ctx, g, p); err != nil || !stale {
 		return false, err
 	}
-	return true, t.rebaseAmid(ctx)
+	return true, t.advance(ctx)
 }
 
 // conflicts tells whether the transaction would succeed if it ran again.
 func conflicts(err error) bool {
-	_, conflict := errors.AsType[script.ConflictError](err)
+	_, conflict := errors.AsType[rowlocks.ConflictError](err)
 	return conflict
 }

@@ -19,7 +19,7 @@ type refusals struct {
 }
 
 // lockFound is lockRows for the rows that a statement has found on a state. With the outcome locks.Outdated it has taken
-// only the locks before Grant.Missed. The caller must then give the workspace a newer state, and look for the rows again.
+// only the locks before Grant.Missed. The caller must then take a newer state, and look for the rows again.
 func (t *Transaction) lockFound(ctx context.Context, v *refusals, state raftlog.Index, r locks.Request) (locks.Grant, error) {
 	if state != 0 && !t.oneSnapshot() {
 		r.Seen, r.Wary = max(state, v.reached), v.count < waryMax

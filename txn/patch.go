@@ -9,13 +9,14 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/service/sweep"
 	"polyreme/sqlfsm"
 	"polyreme/txn/bulk"
+	"polyreme/txn/changeset"
 	"polyreme/txn/plans"
-	"polyreme/txn/script"
 )
 
 // Many changes to a small part of a table
@@ -23,26 +24,23 @@ import (
 // To replace the table would cost much more than the changes. So COMMIT sends these ahead (sqlfsm.Patch), under the same locks, and
 // waits until all nodes have worked them into pages of their own. Its entry only switches to those.
 
-// patchPlace returns the number of the step before which the row changes of some tables run: after all DDL that one of them has followed.
+// patchPlace returns after how many statements the row changes of some tables run: after all DDL that one of them has followed.
 func (t *Transaction) patchPlace(tables []uint32) (place int) {
-	for _, table := range tables {
-		altered := 0
-		for i, st := range t.script.Steps {
-			if st.Form == script.Rows && slices.Contains(st.Tables, table) {
-				place = max(place, altered)
-			} else if st.Form == script.Statement && mayAlter(st, table) {
-				altered = i + 1
+	for _, tally := range t.changes.Tallies() {
+		for i := place; i < tally.After && tally.Rows() > 0 && slices.Contains(tables, tally.Table.OID); i++ {
+			if mayAlter(t.changes.Statements[i], tally.Table.OID) {
+				place = i + 1
 			}
 		}
 	}
 	return place
 }
 
-// mayAlter tells whether row changes of a table may depend on a step in the form Statement. The order of a declared type is in the catalog.
-func mayAlter(st *script.Step, table uint32) bool {
+// mayAlter tells whether row changes of a table may depend on a statement. The order of a declared type is in the catalog.
+func mayAlter(st *changeset.Statement, table uint32) bool {
 	alters := func(it locks.Item) bool { return it.Key.Relation == table && it.Mode > locks.RowExclusive }
 	declared := func(c *catalog.Column) bool { return types.IsDeclared(c.Type) }
-	r := st.Catalog.RelationByOID(table)
+	r := st.Plan.Catalog.RelationByOID(table)
 	return r == nil || slices.Contains(st.Plan.Changes, table) || slices.ContainsFunc(st.Plan.TableLocks, alters) ||
 		!concernsTables(st.Plan.Raw.Stmt) && slices.ContainsFunc(r.Columns, declared)
 }
@@ -51,31 +49,22 @@ func mayAlter(st *script.Step, table uint32) bool {
 // columns since. An index that was built ahead has the keys of one moment, which must be no other in the entry. A message has its
 // place among the rows of the change stream.
 func (t *Transaction) canPatch(table uint32, place int) bool {
-	for i, st := range t.script.Steps {
-		if st.EmitsMessage() && t.node.Store.Stream().Captures {
-			return false
-		}
-		if st.Form != script.Statement || !mayAlter(st, table) {
+	if t.changes.Emits() && t.node.Store.Stream().Captures {
+		return false
+	}
+	rewrites := func(r changeset.Rewritten) bool { return r.Table.Relation.OID == table }
+	for i, st := range t.changes.Statements {
+		if !mayAlter(st, table) {
 			continue
 		}
-		switch changed := lastChanged(t.script.Steps[:i], table); {
-		case slices.Contains(st.Tables, table) || st.Ahead != nil && st.Ahead.Built != nil:
+		switch changed := t.changes.LastChanged(table, i); {
+		case slices.Contains(st.Tables, table) || st.Built != nil || slices.ContainsFunc(st.Rewritten, rewrites):
 			return false
-		case changed != nil && i < place && !plans.OnlyWider(changed, cmp.Or(st.Schema.Catalog, st.Catalog).RelationByOID(table)):
+		case changed != nil && i < place && !plans.OnlyWider(changed, cmp.Or(st.Schema.Catalog, st.Plan.Catalog).RelationByOID(table)):
 			return false
 		}
 	}
-	return !t.script.Made[table]
-}
-
-// lastChanged returns a table as the last of some steps that changes its rows has found it, or nil if none does.
-func lastChanged(steps []*script.Step, table uint32) *catalog.Relation {
-	for _, st := range slices.Backward(steps) {
-		if st.Form == script.Rows && slices.Contains(st.Tables, table) {
-			return st.Catalog.RelationByOID(table)
-		}
-	}
-	return nil
+	return !t.changes.Made[table]
 }
 
 // concernsTables tells whether DDL changes nothing but the tables that it locks.
@@ -92,21 +81,21 @@ func concernsTables(stmt ast.Stmt) bool {
 // sendPatch has the log keep the row changes of some tables, which take about so many bytes of pages. It returns nil if there are none.
 func (t *Transaction) sendPatch(ctx context.Context, sender *bulk.Sender, tables []uint32, dirties int64) (p *sqlfsm.Patch, err error) {
 	p = new(sqlfsm.Patch)
-	if p.Tables, err = t.storedTables(ctx, tables, t.script.Steps); err != nil || p.Tables == nil {
-		return nil, err
+	for _, table := range tables { // DDL may create or drop an inverted index afterwards.
+		if last := t.changes.LastChanged(table, math.MaxInt); last != nil {
+			p.Tables = append(p.Tables, last.StoredTables()...)
+		}
+	}
+	if p.Tables == nil {
+		return nil, nil
 	}
 	if p.Build, err = t.newBuild(ctx); err != nil {
 		return nil, err
 	}
 	changes, err := sender.BeginChanges(ctx, p.Build, t.node.Store.Version(), dirties)
-	for i := 0; err == nil && i < len(t.script.Steps); i++ {
-		st := t.script.Steps[i]
-		settings := t.entrySettings(st.Settings, false)
-		err = st.Each(func(op *raftlog.Operation) error {
-			if !slices.Contains(p.Tables, op.Table) {
-				return nil
-			}
-			return changes.Add(op, settings)
+	if err == nil {
+		err = t.changes.RowChanges(tables, func(op *raftlog.Operation, under *settings.State) error {
+			return changes.Add(op, t.entrySettings(under, false))
 		})
 	}
 	if err != nil {
@@ -115,16 +104,12 @@ func (t *Transaction) sendPatch(ctx context.Context, sender *bulk.Sender, tables
 	return p, changes.Flush()
 }
 
-// graft has all nodes get ready for the patch of the script.
+// graft has all nodes get ready for the patch of the transaction.
 func (t *Transaction) graft(ctx context.Context, p sqlfsm.Patch) error {
-	if t.script.Replaced.PatchPlace > 0 {
-		ddl := t.script.BeforePatch()
-		e := &raftlog.Entry{Moment: t.moment, Settings: t.entrySettings(ddl.Steps[0].Settings, true)}
-		withoutLists := script.Packing{
-			Settings: t.allSettings, Room: math.MaxInt, Unlist: func(*raftlog.Operation, func(*raftlog.Operation) error) error { return nil },
-		}
+	if t.changes.Replaced.PatchPlace > 0 {
+		e := &raftlog.Entry{Moment: t.moment, Settings: t.allSettings(t.firstSettings())}
 		var err error
-		if e.Operations, _, err = ddl.Operations(withoutLists); err != nil {
+		if e.Operations, err = t.changes.BeforePatch(changeset.Packing{First: t.firstSettings(), Settings: t.allSettings}); err != nil {
 			return err
 		}
 		p.Before = raftlog.EncodeEntryAs(raftlog.Version6, e)

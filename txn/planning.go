@@ -17,7 +17,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/service/oid"
 	"polyreme/txn/plans"
-	"polyreme/txn/script"
+	"polyreme/txn/rowlocks"
 )
 
 // A statement is planned for the catalog of the state that it will see. Where it turns out to
@@ -40,7 +40,7 @@ func (c *Client) Catalog(ctx context.Context) (*catalog.Catalog, error) {
 func (c *Client) Shares() bool { return c.tx == nil || c.tx.schema() == nil }
 
 // ranDDL tells whether the client's transaction has changed the schema by DDL that is not just held.
-func (c *Client) ranDDL() bool { return !c.Shares() && c.tx.inWorkspace() }
+func (c *Client) ranDDL() bool { return !c.Shares() && c.tx.hasRun }
 
 // Meaning tells what names and constants mean now. A prepared statement keeps the
 // settings that its constants were read under, as in PostgreSQL.
@@ -192,9 +192,7 @@ func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*ca
 	if err == nil || !plans.MayBeStale(err) {
 		return err
 	}
-	if t := c.tx; t != nil && t.schema() != nil && t.oneSnapshot() && !t.repeatableRead() {
-		return err
-	}
+
 	if failure := c.catchUp(ctx); failure != nil {
 		if c.settings.ReadConsistency != settings.Linearizable {
 			return err // of what this node has
@@ -216,24 +214,28 @@ func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*ca
 	return look(newer)
 }
 
-// followOthers lays the DDL of the transaction over the newest catalog of this node. At SERIALIZABLE only COMMIT does that.
+// followOthers lays the DDL of the transaction over the newest catalog of this node.
 func (t *Transaction) followOthers(ctx context.Context) error {
-	newest := t.node.Store.SchemaVersion()
-	if t.script.Schema().Base == uint64(newest) || t.comparesReads() {
-		return nil
-	}
-	if err := t.Flush(ctx); err != nil || t.hasWorkspace() && t.space.Schema == newest {
+	newest, err := t.node.Catalogs.Newest(ctx)
+	if base := t.changes.Schema().Base; err != nil || base != nil && len(t.held) > 0 && base.Version == newest.Version {
 		return err
 	}
-	if t.hasWorkspace() { // The statement may be that of a function, within another.
-		if err := t.keepSequences(); err != nil {
-			return err
-		}
+	if err := t.Flush(ctx); err != nil {
+		return err
 	}
-	if t.repeatableRead() {
-		return t.followOnSnapshot(ctx)
+	return t.followCatalog(newest)
+}
+
+// followCatalog is changeset.Set.Follow with the client's error.
+func (t *Transaction) followCatalog(cat *catalog.Catalog) error {
+	return asSchemaConflict(t.changes.Follow(cat))
+}
+
+func asSchemaConflict(err error) error {
+	if errors.Is(err, catalog.ErrConflict) {
+		return errSchemaConflict()
 	}
-	return t.rebase(ctx)
+	return err
 }
 
 // refit is Refresh within LookUp.
@@ -242,13 +244,13 @@ func (c *Client) refit(ctx context.Context, p *Portal, cat *catalog.Catalog) err
 }
 
 // freshPlan makes sure that p is planned for the newest catalog here, that it has the locks of that plan,
-// and that the workspace is not older than the tables it is planned for. A transaction that sees one
+// and that the state is not older than the tables it is planned for. A transaction that sees one
 // state sees that through the newest schema.
 func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
-	if t.oneSnapshot() && !t.changesSchema() {
+	if t.oneSnapshot() && !t.changesSchema() && p.Plan.Kind != plan.Schema {
 		return t.planForSnapshot(ctx, p)
 	}
-	if t.repeatableRead() && (p.Plan.Kind == plan.Schema || t.node.Store.Changed(p.Plan.Touches, t.reader.Index)) {
+	if t.oneSnapshot() && (p.Plan.Kind == plan.Schema || t.node.Store.Changed(p.Plan.Touches, t.state.Index)) {
 		if err := t.followOthers(ctx); err != nil {
 			return err
 		}
@@ -267,14 +269,17 @@ func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
 				return err
 			}
 		}
-		if t.repeatableRead() {
+		if t.oneSnapshot() {
 			return t.planForSnapshot(ctx, p)
 		}
-		older := !t.changesSchema() && p.Plan.NewerThan(t.space.Schema)
-		if !older && (t.admitted == admitted || t.oneSnapshot() || !t.lacks(t.admitted, p.Plan)) {
+		older := p.Plan.NewerThan(t.state.Schema)
+		if base := t.changes.Schema().Base; base != nil {
+			older = base.Version > uint64(t.state.Schema)
+		}
+		if p.Plan.Kind == plan.Schema || !older && (t.admitted == admitted || !t.lacks(t.admitted, p.Plan)) { // DDL takes states of its own.
 			return nil
 		}
-		if err := t.rebase(ctx); err != nil || p.Plan.Kind == plan.Schema && !p.Plan.Private && p.Plan.Version == uint64(t.space.Schema) {
+		if err := t.advance(ctx); err != nil {
 			return err
 		}
 	}
@@ -283,7 +288,7 @@ func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
 
 // errSchemaConflict is for a transaction whose tables others have changed.
 func errSchemaConflict() error {
-	return script.ConflictError{Client: pgerr.New(pgerr.SerializationFailure, "could not serialize access due to concurrent schema change").
+	return rowlocks.ConflictError{Client: pgerr.New(pgerr.SerializationFailure, "could not serialize access due to concurrent schema change").
 		WithHint("The transaction might succeed if retried.")}
 }
 

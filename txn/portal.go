@@ -6,17 +6,14 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/effect"
 	"polyreme/pgsql/exec"
-	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
-	"polyreme/txn/script"
 )
 
 // Portal is a statement bound to its parameters, and its rows once it runs.
@@ -33,12 +30,11 @@ type Portal struct {
 	// Planned, unless it is nil, is what the executor runs for the plan's query.
 	Planned *planner.Query
 
-	ahead  *script.Ahead // what was done for its DDL beforehand, or nil
-	called bool          // Params has the results of the plan's Calls
-	newest bool          // Client.FollowDDL has seen it
-	long   bool          // what is left of that DDL would take the log long
-	copied copied        // the rows of COPY FROM, unless Params has them
-	sets   int           // how many it has then
+	called bool   // Params has the results of the plan's Calls
+	newest bool   // Client.FollowDDL has seen it
+	rerun  bool   // its query runs again for SERIALIZABLE, and takes no locks
+	copied copied // the rows of COPY FROM, unless Params has them
+	sets   int    // how many it has then
 
 	line   int          // of these, see Line
 	byKey  *firstLook   // while a write by key runs on a state that may be older than the statement; else nil
@@ -51,15 +47,6 @@ type Portal struct {
 // computesOnDemand tells whether a query that would otherwise be run to its end at once has to wait until its rows are asked for.
 // Those are the queries that draw from sequences or notify, and all queries at SERIALIZABLE.
 func (p *Portal) computesOnDemand() bool { return p.Sparing && p.Plan.Executable && !p.Plan.Bounded }
-
-// operations are those of a write, as the statement with a number.
-func (p *Portal) operations(number int) []raftlog.Operation {
-	operations := plans.AppendOperations(nil, p.Plan.Statement, p.Params, number)
-	if p.Plan.Kind == plan.Copy {
-		operations[0].Sets = p.sets
-	}
-	return operations
-}
 
 // Returned gives all rows of its write, of which the result has the last, unless its query is still running.
 func (p *Portal) Returned(last raftlog.Rows) Rows {
@@ -118,42 +105,23 @@ var (
 // NewValueRows returns the rows of a result.
 func NewValueRows(r raftlog.Rows) *resultset.Values { return resultset.NewValues(r) }
 
-// open starts the query of p on conn, whose functions have env.
-func (c *Client) open(ctx context.Context, p *Portal, conn *sqlite.Conn, env *builtin.Env, host exec.Host) (*resultset.Query, error) {
-	if err := c.useCtids(p.Plan); err != nil {
-		return nil, err
-	}
-	if !p.Plan.Executable {
-		return c.openText(ctx, p, conn, env, p.Plan.SQL)
-	}
-	query, err := c.planned(ctx, p, conn)
+// openOn starts the query of p outside of any transaction's state.
+func (c *Client) openOn(ctx context.Context, p *Portal, reader *sqlfsm.Reader) (*resultset.Query, error) {
+	c.equipReader(reader.Env, p.Plan.Catalog)
+	source := resultset.Source{Reader: reader}
+	query, err := c.planned(ctx, p, source)
 	if err != nil {
 		return nil, err
 	}
-	if query.Parallel {
-		host.Crew = c.newCrew(p.Plan.Catalog, conn, env)
-	}
-	return c.queryOf(ctx, p, conn, env, resultset.NewExecution(query, conn, env, p.Params, host, c.use)), nil
+	return c.start(ctx, p, query, source, exec.Host{}), nil
 }
 
-// openText has SQLite run a text with the parameters of p.
-func (c *Client) openText(ctx context.Context, p *Portal, conn *sqlite.Conn, env *builtin.Env, sql string) (*resultset.Query, error) {
-	c.watcher.Begin(ctx, conn)
-	stmt, err := conn.Prepare(sql)
-	c.watcher.End()
-	if err != nil {
-		return nil, err
+// start returns the rows of a plan of p's query, none of which is computed yet.
+func (c *Client) start(ctx context.Context, p *Portal, query *planner.Query, source resultset.Source, host exec.Host) *resultset.Query {
+	if c.noteCtids(p.Plan, source.Index); query.Parallel {
+		host.Crew = c.newCrew(p.Plan, source)
 	}
-	if err := stmt.BindAll(p.Params); err != nil {
-		stmt.Release()
-		return nil, err
-	}
-	stmt.Tally(c.use)
-	return c.queryOf(ctx, p, conn, env, stmt), nil
-}
-
-func (c *Client) queryOf(ctx context.Context, p *Portal, conn *sqlite.Conn, env *builtin.Env, stmt resultset.Statement) *resultset.Query {
-	q := resultset.NewQuery(ctx, conn, stmt, &c.watcher, &c.stepping)
-	q.Env, q.Schema, q.Bounded = env, raftlog.SchemaVersion(p.Plan.Version), p.Plan.Bounded && p.Plan.Modify == nil && !p.Plan.Effects.Has(effect.ReadsByCalls)
-	return q
+	rows := resultset.NewQuery(ctx, resultset.NewExecution(query, source, p.Params, host, c.use), &c.watcher, &c.stepping)
+	rows.Catalog = p.Plan.Catalog
+	return rows
 }

@@ -7,18 +7,14 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
+	"polyreme/pgsql/exec/storage"
 	"polyreme/sqlfsm"
-	"polyreme/sqlfsm/sqlite"
 )
 
 // Probes are what tests attach to the transactions of a node. A node that serves users has the zero value.
 type Probes struct {
-	// Inspect, unless it is nil, is called when a transaction that has a workspace begins to commit.
+	// Inspect, unless it is nil, is called when a transaction that has run on this node begins to commit.
 	Inspect func(View) Inspection
-	// Overlooked, unless it is nil, is told of each violated constraint that SQLite finds after the table writer has passed its row.
-	Overlooked func(violation error)
 	// MemoryDivisor, unless it is 0, divides each size from which data count as large. The settings keep their values,
 	// and so do the limits beyond which a statement is refused.
 	MemoryDivisor int64
@@ -26,14 +22,16 @@ type Probes struct {
 
 // View is what a transaction sees of the replicated tables that it may have changed. It is valid during the call that gets it.
 type View struct {
-	Store   *sqlfsm.Store
-	Conn    *sqlite.Conn
+	Store *sqlfsm.Store
+	// Trees are those of State with the changes of the transaction.
+	Trees   storage.Snapshot
+	State   *sqlfsm.Reader
 	Catalog *catalog.Catalog
 	Tables  []*catalog.Relation
-	// State is the entry up to which Conn has the changes of others.
-	State raftlog.Index
 	// Version is the xmin of the rows that the transaction has written.
 	Version int64
+	// Steps is the sum of writebuffer.Buffer.Steps for the buffers of the transaction.
+	Steps int64
 }
 
 // Inspection follows one COMMIT.
@@ -52,17 +50,9 @@ func (c *Client) Threshold(bytes int64) int64 {
 	return bytes
 }
 
-// overlooked returns the client's error for a failure of SQLite's, and tells the tests if that is a violation.
-func (t *Transaction) overlooked(client, raw error) error {
-	if tell := t.node.Probes.Overlooked; tell != nil && pgerr.From(raw).Schema == sqlfsm.RawSchema {
-		tell(client)
-	}
-	return client
-}
-
 // inspected runs a commit under the node's inspection, if there is one.
 func (t *Transaction) inspected(ctx context.Context, commit func(context.Context) error) error {
-	if t.node.Probes.Inspect == nil || !t.hasWorkspace() || t.isPrepared() {
+	if t.node.Probes.Inspect == nil || !t.hasRun || t.isPrepared() {
 		return commit(ctx)
 	}
 	if err := t.inspect(ctx); err != nil {
@@ -83,19 +73,37 @@ func (t *Transaction) inspectAgain(ctx context.Context) error {
 }
 
 func (t *Transaction) inspect(ctx context.Context) error {
+	if err := t.ensureState(ctx); err != nil {
+		return err
+	}
 	cat, err := t.Catalog(ctx)
 	if err != nil {
 		return err
+	} else if !t.changesSchema() && !t.oneSnapshot() {
+		cat = t.state.catalog
 	}
-	t.inspection = t.node.Probes.Inspect(View{
-		Conn: t.space.Conn, Catalog: cat, Tables: t.writable(cat), State: t.space.Index, Store: t.node.Store, Version: t.RowVersion(),
+	s, err := t.snapshot()
+	tables := slices.DeleteFunc(t.writable(cat), func(r *catalog.Relation) bool { // The transaction cannot read such a table.
+		return !t.changes.Table(r).Created() && !s.Shows(t.committedUnder(cat), r.OID)
 	})
-	return nil
+	for i := 0; err == nil && t.oneSnapshot() && i < len(tables); i++ {
+		err = t.adopt(cat, []uint32{tables[i].OID})
+	}
+	if err != nil {
+		return err
+	}
+	return t.read(ctx, t.state, cat, func(trees storage.Snapshot) error {
+		t.inspection = t.node.Probes.Inspect(View{
+			Trees: trees, State: t.state.Reader, Catalog: cat, Tables: tables, Store: t.node.Store, Version: t.RowVersion(),
+			Steps: t.changes.Rows.Steps() + t.buffers.Local.Steps() + t.state.adopted.Steps(),
+		})
+		return nil
+	})
 }
 
-// writable returns the tables of a View. It goes by the locks as well as by the script, since the script is what an inspection doubts.
+// writable returns the tables of a View. It goes by the locks as well as by the changes, since these are what an inspection doubts.
 func (t *Transaction) writable(cat *catalog.Catalog) (tables []*catalog.Relation) {
-	oids := slices.Concat(slices.Collect(maps.Keys(t.script.Wrote)), slices.Collect(maps.Keys(t.script.Made)))
+	oids := slices.Concat(slices.Collect(maps.Keys(t.changes.Wrote)), slices.Collect(maps.Keys(t.changes.Made)))
 	for _, it := range t.locks.Items() {
 		if it.Key.Scope == locks.WholeTable && (it.Mode == locks.RowExclusive || it.BarsWriters()) {
 			oids = append(oids, it.Key.Relation)

@@ -2,12 +2,11 @@ package txn
 
 import (
 	"context"
+	"slices"
 
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/exec"
 	"polyreme/pgwire/pgerr"
 	"polyreme/sqlfsm"
-	"polyreme/txn/script"
 )
 
 // Read starts a query: p.Rows are its rows.
@@ -27,7 +26,7 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 	}
 	c.returnReserves(ctx, p.Plan)
 	if c.tx == nil && (p.Plan.Effects.Has(effect.AsksXact|effect.TakesUntilDone) || p.Plan.LocksRows() || p.Plan.NeedsLocal()) {
-		c.Begin(Implicit) // so that the id has an outcome, and the locks and the workspace an end
+		c.Begin(Implicit) // so that the id has an outcome, and the locks and the views an end
 	}
 	if err := c.FlushBefore(ctx, p); err != nil {
 		return err
@@ -52,7 +51,7 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 			return err
 		}
 		defer c.tx.startIdleTimer()
-	} else if c.tx != nil && (way != readWorkspace || p.Plan.ReadsShared()) {
+	} else if c.tx != nil && (way != readOwn && way != readSnapshot || p.Plan.ReadsShared()) {
 		c.tx.reads.shown = true
 	}
 	switch {
@@ -60,8 +59,8 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 		return c.tx.readLocked(ctx, p)
 	case way == readValidated:
 		return c.tx.readValidated(ctx, p)
-	case way == readWorkspace:
-		return c.tx.readWorkspace(ctx, p)
+	case way == readOwn:
+		return c.tx.readOwn(ctx, p)
 	case runsOnce(p.Plan), p.Cursor && p.Plan.NamesCtid && way == readNewest: // WHERE CURRENT OF has to know the state of such a cursor.
 		return c.readOnce(ctx, p, way)
 	}
@@ -72,11 +71,11 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 			return c.readNewest(ctx, p)
 		}
 	}
+	if way == readSnapshot {
+		return c.tx.readOwn(ctx, p)
+	}
 	if err := c.freshen(ctx); err != nil {
 		return err
-	}
-	if way == readSnapshot {
-		return c.tx.readSnapshot(ctx, p)
 	}
 	return c.readNewest(ctx, p)
 }
@@ -88,32 +87,37 @@ func (c *Client) ReadAgain(ctx context.Context, p *Portal) error {
 	return c.Read(ctx, p)
 }
 
-// readPinned starts a query on the state of the one that has called its function.
+// readPinned starts a query on what the one sees that has called its function.
 func (c *Client) readPinned(ctx context.Context, p *Portal) error {
-	q := c.pinned
-	if t := c.tx; t != nil && t.hasWorkspace() && t.spaceOf(q) == t.space {
-		if err := t.showLocal(ctx, p); err != nil {
+	caller := c.pinned
+	if caller.InTransaction() {
+		return c.tx.readPinnedView(ctx, p)
+	}
+	rows, err := c.openOn(ctx, p, caller.Reader)
+	if err != nil {
+		return err
+	}
+	if p.Rows = rows; p.Sparing { // The other query has the environment between two rows.
+		rows.Resumed = func() { c.equipReader(caller.Env, rows.Catalog) }
+	}
+	return nil
+}
+
+func (t *Transaction) readPinnedView(ctx context.Context, p *Portal) error {
+	v := t.open[slices.IndexFunc(t.open, func(q openQuery) bool { return q.Query == t.pinned })].view
+	if t.validates(p.Plan) {
+		t.addRead(&read{plan: p.Plan, tables: replicatedAmong(p.Plan, p.Plan.ReadsRelations)})
+	}
+	if v.state == t.state && t.oneSnapshot() {
+		if err := t.planForSnapshot(ctx, p); err != nil {
 			return err
 		}
-	}
-	if t := c.tx; t != nil && t.validates(p.Plan) {
-		st := t.step(p, script.Check)
-		st.Reads = replicatedAmong(p.Plan, p.Plan.ReadsRelations)
-		t.push(st)
-	} else if t != nil && t.repeatableRead() && q.InWorkspace() {
 		if err := t.showGone(ctx, p); err != nil {
 			return err
 		}
 	}
-	c.equipReader(q.Env, p.Plan.Catalog)
-	rows, err := c.open(ctx, p, q.Conn(), q.Env, exec.Host{})
-	if err != nil {
-		return err
-	}
-	if rows.Borrowed, p.Rows = q.InWorkspace(), rows; p.Sparing { // The other query has the environment between two rows.
-		rows.Resumed = func() { c.equipReader(q.Env, p.Plan.Catalog) }
-	}
-	return nil
+	_, err := t.resumable(ctx, p, t.viewAt(v.state, p.Plan.Catalog, v.at.clone()))
+	return err
 }
 
 // readLocked starts a query with FOR UPDATE or its kin. It locks its rows as they are asked for.
@@ -123,32 +127,7 @@ func (t *Transaction) readLocked(ctx context.Context, p *Portal) error {
 	} else if t.comparesReads() {
 		return t.readValidated(ctx, p)
 	}
-	return t.readWorkspace(ctx, p)
-}
-
-// readSnapshot starts a query on the one snapshot of the transaction.
-func (t *Transaction) readSnapshot(ctx context.Context, p *Portal) error {
-	if err := t.takeSnapshot(ctx); err != nil {
-		return err
-	}
-	if p.Plan.Version != uint64(t.reader.Schema) || t.seen.Emptied != nil {
-		s, err := t.snapshot()
-		if err != nil {
-			return err
-		}
-		if _, adopts, _ := s.For(p.Plan, p.Plan.Catalog); adopts && t.repeatableRead() {
-			return t.readWorkspace(ctx, p)
-		} else if err := t.planForSnapshot(ctx, p); err != nil {
-			return err
-		}
-	}
-	t.equipReader(t.reader.Env, p.Plan.Catalog)
-	rows, err := t.open(ctx, p, t.reader.Conn, t.reader.Env, exec.Host{})
-	if err != nil {
-		return err
-	}
-	p.Rows = rows
-	return nil
+	return t.readOwn(ctx, p)
 }
 
 // readNewest starts a query on the newest state.
@@ -177,13 +156,12 @@ func (c *Client) tryNewest(ctx context.Context, p *Portal) (done bool, err error
 	if err != nil {
 		return false, err
 	}
-	c.equipReader(reader.Env, p.Plan.Catalog)
-	rows, err := c.open(ctx, p, reader.Conn, reader.Env, exec.Host{})
+	rows, err := c.openOn(ctx, p, reader)
 	if err != nil {
 		reader.Release()
 		return uint64(c.node.Store.SchemaVersion()) == cat.Version, err
 	}
-	rows.Reader = reader
+	rows.Closed = reader.Release
 	err = rows.First()
 	if uint64(c.node.Store.SchemaVersion()) != cat.Version {
 		rows.Close()
@@ -202,12 +180,12 @@ func errSchemaUnstable() error {
 		WithHint("Try again.")
 }
 
-// readWorkspace starts a query that sees what the transaction did.
-func (t *Transaction) readWorkspace(ctx context.Context, p *Portal) error {
+// readOwn starts a query that sees what the transaction did.
+func (t *Transaction) readOwn(ctx context.Context, p *Portal) error {
 	if err := t.stateFor(ctx, p); err != nil {
 		return err
 	}
-	_, err := t.resumable(ctx, p)
+	_, err := t.resumable(ctx, p, t.viewOf(t.state, p.Plan.Catalog))
 	return err
 }
 
@@ -222,14 +200,10 @@ func (c *Client) readOnce(ctx context.Context, p *Portal, way way) error {
 		}
 		return c.openOnce(ctx, p, reader)
 	}
-	if err := c.freshen(ctx); err != nil {
-		return err
-	}
 	if way == readSnapshot {
-		err := c.tx.readSnapshot(ctx, p)
-		if err == nil {
-			c.advisory.Leased = c.tx.reader
-		}
+		return c.tx.readOwn(ctx, p)
+	}
+	if err := c.freshen(ctx); err != nil {
 		return err
 	}
 	reader, err := c.node.Store.Reader(ctx)
@@ -249,13 +223,12 @@ func (c *Client) readOnce(ctx context.Context, p *Portal, way way) error {
 
 // openOnce makes the rows of p, which release reader.
 func (c *Client) openOnce(ctx context.Context, p *Portal, reader *sqlfsm.Reader) error {
-	c.equipReader(reader.Env, p.Plan.Catalog)
-	rows, err := c.open(ctx, p, reader.Conn, reader.Env, exec.Host{})
+	rows, err := c.openOn(ctx, p, reader)
 	if err != nil {
 		reader.Release()
 		return err
 	}
-	rows.Reader, rows.Resumed = reader, func() { c.advisory.Leased = reader }
+	rows.Closed, rows.Resumed = reader.Release, func() { c.advisory.Leased = reader }
 	p.Rows = rows
 	return nil
 }

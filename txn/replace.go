@@ -3,111 +3,85 @@ package txn
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
+	"math"
 	"slices"
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/descriptor"
+	"polyreme/pgsql/exec/storage"
+	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
-	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/bulk"
-	"polyreme/txn/script"
+	"polyreme/txn/changeset"
+	"polyreme/txn/rowlocks"
+	"polyreme/txn/writebuffer"
 )
 
 // The COMMIT of a large transaction
 //
 // Its entry would keep every node busy for long. So a table of which it has changed much goes ahead of the entry, whole and
-// with its indexes, as the workspace has it (sqlfsm/replace.go). Nobody sees that, and the entry only puts it in the place
+// with its indexes, as the transaction sees it over the newest state (sqlfsm/replace.go). Nobody sees that, and the entry only puts it in the place
 // of the old one. Meanwhile the entries of others that change the table wait (locks.Replacing). Their statements do not: rows
 // keep their rowids, so what these have done fits afterwards. Of a table that is large beside its changes only these go ahead (patch.go).
 //
 // The entry checks no foreign key. The table writer has, and the transaction has the locks that keep them true. So it has the
 // condition that its node has not been without locks at any time.
 
-// replaceTables has those go ahead that the entry would take long for, and leaves the rest in the script.
+// replaceTables has those go ahead that the entry would take long for.
 func (t *Transaction) replaceTables(ctx context.Context) error {
-	if t.script.Ending != nil || t.space != nil && t.space.Dirties() < t.largeBytes()/2 {
-		return nil
-	}
-	t.countRows((*script.Step).Local)
-	t.script = *t.script.ForLog() // The local pages are sealed, and nothing below has to know of them.
 	a, err := t.worthSendingAhead(ctx)
 	if err != nil || a.tables() == nil {
 		return err
+	} else if t.yields { // Such locks keep no foreign key true. The statements run again with others.
+		return rowlocks.ErrUpdated()
 	}
+	if err := t.confirm(ctx); err != nil {
+		return err
+	}
+	t.dropState() // It would keep the pieces in the write-ahead log.
 	if err := t.lockReplaced(ctx, &a); err != nil {
 		return err
 	}
 	if err := t.checkReads(ctx, false); err != nil {
 		return err
 	}
-	if err := t.standOnNewest(ctx, a.tables()); err != nil {
+	if err := t.checkUnlocked(ctx, a.tables(), false); err != nil {
 		return err
 	}
 	// What goes ahead changes the file's schema, and that ends the reserves of all sequences.
 	t.node.Values.End(&t.drawn.statement)
 	t.giveBack(ctx, t.node.Values.Spare(ctx, func(uint32) bool { return true }))
-	onlyDeletes := t.script.Weights().OnlyDelete()
-	if a.Patched == nil && !onlyDeletes {
-		t.script.FreeRows(a.Whole) // the records take as much room again
-	}
 	file, sender := t.ownSpace().NewSpool(0), t.sender()
 	defer file.Close()
 	r := &replacement{tx: t, sentAhead: a, content: bulk.NewContent(file)}
 	if err := r.read(ctx); err != nil {
-		return t.workspaceFailed(ctx, err)
-	}
-	replaced, err := r.inScript()
-	if err != nil {
 		return err
 	}
-	dirties := t.space.Dirties()
-	t.closeSpace() // its state would keep the pieces in the WAL
 	var patch *sqlfsm.Patch
 	if err = r.send(ctx, &sender); err == nil {
-		patch, err = t.sendPatch(ctx, &sender, r.Patched, dirties)
+		patch, err = t.sendPatch(ctx, &sender, r.Patched, a.sizes.Dirties())
 	}
-	if pgerr.Code(err) == pgerr.DiskFull && onlyDeletes { // a long entry needs less room, and may use the reserve
-		return t.rebase(ctx)
+	if pgerr.Code(err) == pgerr.DiskFull && a.sizes.OnlyDeletes() { // a long entry needs less room, and may use the reserve
+		return nil
 	} else if err != nil {
 		return err
 	}
-	t.script.Replace(replaced, func(table uint32) bool { return t.script.Made[table] || t.locks.BarsWriters(table) })
-	if patch != nil {
-		replaced.Patch, replaced.PatchPlace = []raftlog.Operation{patch.Apply()}, a.place
-	}
+	t.changes.Replaced = r.inEntry(patch)
 	if patch != nil && a.slots != 0 {
-		if err := t.graft(ctx, *patch); err != nil {
-			return err
-		}
+		return t.graft(ctx, *patch)
 	}
-	if err := t.reachIndex(ctx, t.index); err != nil {
-		return err
-	}
-	return t.rebase(ctx)
-}
-
-// standOnNewest gives the workspace the newest rows of the tables that go ahead. The entry will not check
-// the constraints of these tables. So a transaction that has kept one snapshot checks them here, against all that others have committed since.
-func (t *Transaction) standOnNewest(ctx context.Context, tables []uint32) error {
-	if t.oneSnapshot() {
-		tables = slices.Concat(tables, script.Touched(t.script.Steps))
-	}
-	if !t.node.Store.Changed(t.existing(tables), t.space.Index) {
-		return nil
-	}
-	if err := t.rebase(ctx); err != nil {
-		return err
-	}
-	return t.checkAsApply(ctx)
+	return nil
 }
 
 // sentAhead are the tables that go ahead of an entry.
 type sentAhead struct {
 	bulk.Choice
+	sizes bulk.Sizes
 	place int // of the patch
 	// slots is the state in which the database had no replication slot; 0 if it has one.
 	slots raftlog.Index
@@ -120,68 +94,125 @@ func (a sentAhead) tables() []uint32 {
 
 // existing are those of some tables that others know.
 func (t *Transaction) existing(tables []uint32) []uint32 {
-	return slices.DeleteFunc(slices.Clone(tables), func(table uint32) bool { return t.script.Made[table] })
+	return slices.DeleteFunc(slices.Clone(tables), func(table uint32) bool { return t.changes.Made[table] })
 }
 
-// worthSendingAhead chooses the tables. There is a workspace if it returns any.
-func (t *Transaction) worthSendingAhead(ctx context.Context) (a sentAhead, err error) {
-	weights := t.script.Weights()
-	if len(weights) == 0 {
-		return a, nil
+// termsMin is the least that a row counts for in an inverted index.
+const termsMin = 3
+
+// changedTables returns what is known of them without a look at the stored ones.
+func (t *Transaction) changedTables(cat *catalog.Catalog) bulk.Sizes {
+	const termBytes = 24
+	sizes, weights := bulk.Sizes{Large: t.largeBytes()}, t.changes.Weights()
+	for _, oid := range slices.Sorted(maps.Keys(weights)) {
+		table, r := bulk.Table{OID: oid, Changes: weights[oid]}, cmp.Or(cat.RelationByOID(oid), t.changes.LastChanged(oid, math.MaxInt), &catalog.Relation{})
+		if r.IsLocal() || r.System {
+			continue
+		}
+		for _, index := range r.Indexes {
+			if index.Inverted {
+				table.Postings += max(table.Changes.Stored/max(table.Changes.Rows(), 1)/termBytes, termsMin)
+			} else if index.Physical != "" {
+				table.Size.Indexes++
+			}
+		}
+		sizes.Tables = append(sizes.Tables, table)
 	}
-	if err := t.ensureWorkspace(ctx); err != nil {
-		return a, err
+	return sizes
+}
+
+// measureTable gives one the size that it has after the transaction.
+func (t *Transaction) measureTable(newest *sqlfsm.Reader, cat *catalog.Catalog, table *bulk.Table) error {
+	r, w := cat.RelationByOID(table.OID), table.Changes
+	if r == nil || !r.Stored() {
+		return nil
+	}
+	if rows := t.changes.Table(r); rows.Created() {
+		table.Size.Bytes = rows.Bytes() + rows.Bytes()*int64(len(r.Indexes))/2
+		return nil
+	}
+	var postings int64
+	for _, name := range r.StoredTables() {
+		stored, err := newest.SizeOf(name)
+		if err != nil {
+			return err
+		}
+		if table.Size.Bytes += stored.Bytes; name == r.Physical {
+			table.Size.Rows = stored.Rows
+		} else {
+			postings += max(stored.Rows/max(table.Size.Rows, 1), termsMin)
+		}
+	}
+	if table.Size.Rows > w.Inserted { // The stored rows tell more than the size of the changed ones.
+		table.Postings = postings
+	}
+	left := 1 - min(float64(w.Deleted)/float64(max(table.Size.Rows+w.Inserted, 1)), 1)
+	table.Size.Bytes = int64(left * float64(table.Size.Bytes+w.Inserted*(w.Stored/max(w.Rows(), 1)+keyBytes*int64(len(r.Indexes)))))
+	definitions, err := t.definitions(newest, r)
+	table.Unlike = slices.ContainsFunc(r.Indexes, func(index *catalog.Index) bool { // An earlier release may have defined it.
+		if !descriptor.Evaluates(index) {
+			return false
+		}
+		today, _ := plan.IndexSQL(cat, r, index)
+		return today != definitions[index.Physical]
+	})
+	return err
+}
+
+// definitions returns those that the trees of a table have in the log after the DDL of the transaction.
+func (t *Transaction) definitions(newest *sqlfsm.Reader, table *catalog.Relation) (map[string]string, error) {
+	all, err := newest.Definitions(table.StoredTables())
+	all[table.Physical] = cmp.Or(t.changes.Definition(table.Physical), all[table.Physical])
+	for _, index := range table.Indexes {
+		if index.Physical != "" {
+			all[index.Physical] = cmp.Or(t.changes.Definition(index.Physical), all[index.Physical])
+		}
+	}
+	return all, err
+}
+
+// changesLittle spares most transactions a closer look at their tables.
+func (t *Transaction) changesLittle() bool {
+	const partOfLarge = 64
+	var bytes int64
+	for _, tally := range t.changes.Tallies() {
+		bytes += tally.Bytes + tally.Stored
+	}
+	return len(t.changes.Statements) == 0 && bytes < t.largeBytes()/partOfLarge
+}
+
+// worthSendingAhead chooses the tables.
+func (t *Transaction) worthSendingAhead(ctx context.Context) (a sentAhead, err error) {
+	if t.isPrepared() || t.changesLittle() {
+		return a, nil
 	}
 	cat, err := t.Catalog(ctx)
 	if err != nil {
 		return a, err
 	}
+	if a.sizes = t.changedTables(cat); !a.sizes.MayBeLong() {
+		return a, nil
+	}
+	newest, err := t.node.Store.Reader(ctx)
+	if err != nil {
+		return a, err
+	}
+	defer newest.Release()
 	if index := t.node.Store.AppliedIndex(); !t.node.Store.Stream().Captures {
 		a.slots = index
 	}
-	sizes, numbered := bulk.Sizes{Dirties: t.space.Dirties(), Large: t.largeBytes()}, t.script.NumberedTables()
-	for _, name := range slices.Sorted(maps.Keys(weights)) {
-		oid, ofUser := sqlfsm.TableOID(name)
-		if !ofUser || t.statementsUse(oid) {
-			continue
-		}
-		table := bulk.Table{OID: oid, Changes: weights[name], Streamed: a.slots == 0 && lastChanged(t.script.Steps, oid) != nil}
-		table.Numbered = slices.Contains(numbered, oid) && cat.RelationByOID(oid) != nil
-		if table.Size, err = t.space.SizeOf(name); err == nil {
-			table.Postings, err = t.postings(cat.RelationByOID(oid), &table.Size)
-		}
-		if err != nil {
+	for i := range a.sizes.Tables {
+		table := &a.sizes.Tables[i]
+		table.Streamed = a.slots == 0 && table.Changes.Rows() > 0
+		if err := t.measureTable(newest, cat, table); err != nil {
 			return a, err
 		}
-		sizes.Tables = append(sizes.Tables, table)
 	}
-	a.Choice = bulk.Choose(sizes, func(c bulk.Choice) func(uint32) bool {
+	a.Choice = bulk.Choose(a.sizes, func(c bulk.Choice) func(uint32) bool {
 		a.place = t.patchPlace(slices.Concat(c.Patched, slices.DeleteFunc(t.existing(c.Whole), t.locks.BarsWriters))) // lockReplaced may add these
 		return func(table uint32) bool { return t.canPatch(table, a.place) }
 	})
 	return a, nil
-}
-
-// statementsUse tells whether the DDL of the transaction may go by the rows of a table without naming it. Those of large objects are such
-// tables: a comment or a privilege is stored only if its object is there, and DROP OWNED deletes the contents.
-func (t *Transaction) statementsUse(table uint32) bool {
-	dropsOwned := func(st *script.Step) bool { _, drops := st.Plan.Raw.Stmt.(*ast.DropOwnedStmt); return drops }
-	return table == catalog.PgLargeObjectMetadataOID && t.changesSchema() || table == catalog.PgLargeObjectOID && slices.ContainsFunc(t.script.Steps, dropsOwned)
-}
-
-// postings returns about how many keys each row of a table has in its inverted indexes, and adds their bytes to its size. The table may be nil.
-func (t *Transaction) postings(table *catalog.Relation, size *sqlite.TableSize) (each int64, err error) {
-	const least = 3 // a table that is empty by now does not tell
-	for i := 0; table != nil && i < len(table.Indexes); i++ {
-		if index := table.Indexes[i]; index.Inverted && index.Physical != "" {
-			own, err := t.space.SizeOf(index.Physical)
-			if err != nil {
-				return 0, err
-			}
-			each, size.Bytes = each+max(own.Rows/max(size.Rows, 1), least), size.Bytes+own.Bytes
-		}
-	}
-	return each, nil
 }
 
 // lockReplaced keeps others from changing the tables, and waits until this node has all that they did. A table on which they may be
@@ -189,7 +220,7 @@ func (t *Transaction) postings(table *catalog.Relation, size *sqlite.TableSize) 
 func (t *Transaction) lockReplaced(ctx context.Context, a *sentAhead) error {
 	shared := t.existing(a.tables())
 	var items []locks.Item
-	for _, table := range t.existing(t.script.Written()) { // all at once, and in the order in which everybody takes them
+	for _, table := range t.existing(t.changes.Written()) { // all at once, and in the order in which everybody takes them
 		if slices.Contains(shared, table) {
 			items = append(items, locks.OnTable(table, locks.Replacing))
 		}
@@ -208,7 +239,7 @@ func (t *Transaction) lockReplaced(ctx context.Context, a *sentAhead) error {
 			return err
 		}
 	}
-	return t.catchUp(ctx)
+	return t.followNewest(ctx)
 }
 
 // replacement is the content of some tables on its way to the log.
@@ -217,46 +248,68 @@ type replacement struct {
 	sentAhead
 	tx      *Transaction
 	content *bulk.Content
+	// state is the one whose rows it has.
+	state raftlog.Index
 }
 
-// storedTables returns the names that some tables and their inverted indexes have in SQLite. One that the transaction has dropped has none.
-// DDL may create or drop such an index. So a table counts as the last row changes among some steps have found it, or else as it is now.
-func (t *Transaction) storedTables(ctx context.Context, tables []uint32, steps []*script.Step) (names []string, err error) {
-	cat, err := t.Catalog(ctx)
-	for i := 0; err == nil && i < len(tables); i++ {
-		if rel := cat.RelationByOID(tables[i]); rel != nil {
-			names = append(names, cmp.Or(lastChanged(steps, rel.OID), rel).StoredTables()...)
-		}
-	}
-	return names, err
-}
-
-// read takes the content of the whole tables out of the workspace.
-func (r *replacement) read(ctx context.Context) (err error) {
+// read keeps the content of the whole tables.
+func (r *replacement) read(ctx context.Context) error {
 	t := r.tx
-	if r.Tables, err = t.storedTables(ctx, r.Whole, nil); err != nil || r.Tables == nil {
+	cat, err := t.Catalog(ctx)
+	if err != nil {
 		return err
 	}
-	if r.Trees, err = t.space.Conn.Trees(r.Tables); err != nil || r.Trees == nil {
-		return err
-	}
-	full := func(bytes, records int) bool { return bulk.Full(bytes, records, t.pieceBytes()) }
-	for n, tree := range r.Trees {
-		err := t.space.Conn.ReadRecords(tree, full, func(list []byte, records int) error {
-			return cmp.Or(context.Cause(ctx), r.content.Add(bulk.List{Tree: n, Records: records, Bytes: list}))
-		})
-		if err != nil {
-			return err
+	err = t.readNewestRows(ctx, cat, func(newest *state, trees storage.Snapshot) (err error) {
+		r.state = newest.Index
+		var copies []bulk.Copy
+		for _, oid := range r.Whole {
+			if table := cat.RelationByOID(oid); table != nil && table.Stored() {
+				c, err := t.copyOf(cat, table, newest, trees)
+				if err != nil {
+					return err
+				}
+				copies = append(copies, c)
+			}
 		}
+		env, space := t.NewEnv(ctx, cat), t.ownSpace()
+		space.SortBytes = t.bufferBytes() / 2
+		env.SpillTo(space)
+		r.Replacement, err = r.content.AddCopies(copies, env, t.pieceBytes())
+		return err
+	})
+	if twice, ok := errors.AsType[*descriptor.Duplicate](err); ok && t.changes.LastWrite(twice.Index.Table) != nil {
+		return t.lateDuplicate(cat, twice.Index, twice.Key)
+	} else if err == nil && r.Trees != nil {
+		r.Build, err = t.newBuild(ctx)
 	}
-	r.Build, err = t.newBuild(ctx)
 	return err
 }
 
-// inScript returns what takes the place of the tables' rows there.
-func (r *replacement) inScript() (*script.Replaced, error) {
+func (t *Transaction) copyOf(cat *catalog.Catalog, table *catalog.Relation, newest *state, trees storage.Snapshot) (c bulk.Copy, err error) {
+	last, err := newest.LastRowID(table.Physical)
+	if err != nil {
+		return c, err
+	}
+	c.Table, c.Trees = descriptor.NewTable(table), bulk.Renumbered(trees, t.changes.Lasting(t.changes.Table(table), last))
+	for _, def := range table.Indexes {
+		if def.Physical != "" {
+			index, err := plan.DescribeIndex(cat, table, def)
+			if err != nil {
+				return c, err
+			}
+			if c.Indexes = append(c.Indexes, index); t.changes.LeavesIndex(index) {
+				c.Unchanged, c.Stored = append(c.Unchanged, index), writebuffer.Stored(trees)
+			}
+		}
+	}
+	c.Definitions, err = t.definitions(newest.Reader, table)
+	return c, err
+}
+
+// inEntry returns what takes the place of the tables' rows there. There may be no patch.
+func (r *replacement) inEntry(patch *sqlfsm.Patch) *changeset.Replaced {
 	t, tables := r.tx, r.tables()
-	replaced := &script.Replaced{Tables: tables, Conditions: []raftlog.Condition{t.standing}}
+	replaced := &changeset.Replaced{Tables: tables, Conditions: []raftlog.Condition{t.standing}}
 	if r.slots != 0 && r.Whole != nil {
 		replaced.Conditions = append(replaced.Conditions, raftlog.Condition{Relation: raftlog.SlotsRelation, Index: r.slots})
 	}
@@ -265,15 +318,16 @@ func (r *replacement) inScript() (*script.Replaced, error) {
 		if slices.Contains(r.Whole, table) {
 			old = append(old, catalog.TablePhysical(table))
 		}
-		replaced.Conditions = append(replaced.Conditions, raftlog.Condition{Relation: table, Index: t.space.Index})
+		replaced.Conditions = append(replaced.Conditions, raftlog.Condition{Relation: table, Index: r.state})
 	}
-	t.sequences.moved = slices.Sorted(maps.Keys(t.sequences.owned)) // DDL may have drawn for each row
-	closing, err := t.movedSequences()
+	replaced.Opening = []raftlog.Operation{sqlfsm.Vacate(old)}
 	if r.Trees != nil {
-		closing = append(closing, r.Adopt())
+		replaced.Closing = []raftlog.Operation{r.Adopt()}
 	}
-	replaced.Opening, replaced.Closing = []raftlog.Operation{sqlfsm.Vacate(old)}, closing
-	return replaced, err
+	if patch != nil {
+		replaced.Patch, replaced.PatchPlace = []raftlog.Operation{patch.Apply()}, r.place
+	}
+	return replaced
 }
 
 // send has the log store the content.

@@ -1,7 +1,6 @@
 package txn
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -14,7 +13,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn/plans"
-	"polyreme/txn/script"
+	"polyreme/txn/rowlocks"
 	"polyreme/txn/tablewriter"
 )
 
@@ -27,19 +26,16 @@ type Rowset struct {
 	Change *plan.RowChange
 	// Tally is that of the whole statement.
 	Tally *tablewriter.Tally
-	// Continues tells that the statement has more rows. Their keys then wait for the indexes until StoreKeys, or until a query starts.
-	Continues bool
 }
 
 // Change stores the rows that fill adds to a batch, and returns their changes. If it fails for a key, it has stored none. fill may run several times.
 func (t *Transaction) Change(ctx context.Context, s Rowset, fill func(*tablewriter.Batch) error) ([]tablewriter.Change, error) {
 	defer t.aside()()
 	p := s.Portal
-	if p.Plan.AsStatement() {
+	if table := s.Change.Relation; table.System && !table.OfLargeObjects() { // A view may lead there.
 		return nil, pgerr.Unsupported("this change of a system table is not supported")
 	}
 	host := t.newWriterHost(p)
-	host.continues = s.Continues
 	if err := host.prepare(ctx); err != nil {
 		return nil, err
 	}
@@ -93,7 +89,7 @@ func (t *Transaction) tableWriter(ctx context.Context, host *writerHost, tally *
 // duplicate returns the client's error for a key that is taken.
 func (t *Transaction) duplicate(ctx context.Context, p *plans.Plan, d *tablewriter.Duplicate) error {
 	if d.Unseen && t.comparesReads() { // If the transaction has read that the key is free, it gets 40001.
-		if err := t.tryNewestState(ctx, t.state); err != nil {
+		if err := t.recheckOnNewest(ctx); err != nil {
 			return err
 		}
 	}
@@ -104,9 +100,9 @@ func (t *Transaction) duplicate(ctx context.Context, p *plans.Plan, d *tablewrit
 func asConflict(err error) error {
 	switch {
 	case errors.Is(err, tablewriter.ErrUpdated):
-		return script.Conflict(nil)
+		return rowlocks.ErrUpdated()
 	case errors.Is(err, tablewriter.ErrDeleted):
-		return script.Deleted()
+		return rowlocks.ErrDeleted()
 	}
 	return err
 }
@@ -126,7 +122,6 @@ func (t *Transaction) fill(ctx context.Context, p *Portal) (count int64, err err
 	table, tally := p.Plan.Fill.Table, new(tablewriter.Tally)
 	s := &tablewriter.Statement{Table: table.Relation.OID, OnlyInserts: true, Describe: func() (*descriptor.Table, []uint32) { return table, nil }}
 	host := t.newWriterHost(p)
-	host.continues = true
 	given := table.Columns + len(table.Relation.HiddenColumns())
 	width := max(given, 1) // The query of a table without columns has one.
 	store := func(list types.Value) error {
@@ -153,5 +148,5 @@ func (t *Transaction) fill(ctx context.Context, p *Portal) (count int64, err err
 	} else {
 		err = store(rows)
 	}
-	return count, cmp.Or(err, t.StoreKeys(ctx))
+	return count, err
 }

@@ -5,13 +5,16 @@ import (
 	"errors"
 	"slices"
 
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
-	"polyreme/txn/script"
+	"polyreme/txn/changeset"
+	"polyreme/txn/local"
+	"polyreme/txn/writebuffer"
 )
 
-// savepoint is where ROLLBACK TO returns to. The workspace, if there is one, has all of the
-// transaction's.
+// savepoint is where ROLLBACK TO returns to.
 type savepoint struct {
 	name string
 	mark mark
@@ -19,40 +22,59 @@ type savepoint struct {
 
 // mark is how far a transaction was.
 type mark struct {
-	steps     int // of its script
-	locks     int // of rows and tables
-	advisory  int // requests for advisory locks
-	listens   int // LISTEN and UNLISTEN
-	sequences ownSequences
-	settings  *settings.State // in force
-	base      *settings.State // outside of SET LOCAL
+	undoable
+	changes  changeset.Mark
+	adopted  writebuffer.View // of its state
+	reads    int              // at SERIALIZABLE
+	locks    int              // of rows and tables
+	advisory int              // requests for advisory locks
+	listens  int              // LISTEN and UNLISTEN
+	settings *settings.State  // in force
+	base     *settings.State  // outside of SET LOCAL
+	readOnly bool
+}
 
+// undoable is what ROLLBACK TO takes back by an assignment. A copy stays as it is.
+type undoable struct {
+	sequences   ownSequences
 	constraints constraints
-	readOnly    bool
+	// local is the state of the session's local relations.
+	local *local.State
+	// created are the temporary tables with ON COMMIT, in the order of their creation.
+	created []plan.OnCommit
 }
 
 // mark returns how far the transaction is.
 func (t *Transaction) mark() mark {
-	return mark{
-		steps: len(t.script.Steps), locks: len(t.locks.Items()), advisory: len(t.advisoryLocks), listens: len(t.listens),
-		sequences: t.sequences, settings: t.settings, base: t.base, constraints: t.constraints, readOnly: t.ReadOnly,
+	m := mark{
+		undoable: t.undoable, changes: t.changes.Mark(), reads: len(t.reads.list), locks: len(t.locks.Items()), advisory: len(t.advisoryLocks),
+		listens: len(t.listens), settings: t.settings, base: t.base, readOnly: t.ReadOnly,
 	}
+	if t.state != nil {
+		m.adopted = t.state.adopted.View()
+	}
+	return m
+}
+
+// releaseFrom ends the savepoints from a number on, and keeps what was done since.
+func (t *Transaction) releaseFrom(first int) {
+	for _, sp := range slices.Backward(t.savepoints[first:]) {
+		t.changes.Release(sp.mark.changes)
+		sp.mark.adopted.Release()
+	}
+	t.savepoints = t.savepoints[:first]
 }
 
 // Savepoints is how many savepoints there are.
 func (t *Transaction) Savepoints() int { return len(t.savepoints) }
 
 // Renewed tells whether the transaction has made, emptied or rewritten a table since its newest savepoint.
-func (t *Transaction) Renewed(table uint32) bool {
-	steps := t.script.Steps
+func (t *Transaction) Renewed(table *catalog.Relation) bool {
+	since := t.begun
 	if n := len(t.savepoints); n > 0 {
-		steps = steps[t.savepoints[n-1].mark.steps:]
+		since = t.savepoints[n-1].mark.changes
 	}
-	return slices.ContainsFunc(steps, func(st *script.Step) bool {
-		p := st.Plan
-		return st.Form == script.Statement && (p.Clears && slices.Contains(p.ReadsRelations, table) ||
-			slices.Contains(p.Changes, table) && p.Catalog.RelationByOID(table) == nil || slices.Contains(p.Rewritten(), table))
-	})
+	return t.changes.Renewed(since, table)
 }
 
 // Savepoint is SAVEPOINT.
@@ -65,11 +87,6 @@ func (t *Transaction) Savepoint(ctx context.Context, name string) error {
 	}
 	if err := t.confirm(ctx); err != nil {
 		return err
-	}
-	if t.space != nil {
-		if err := t.space.Savepoint(len(t.savepoints)); err != nil {
-			return err
-		}
 	}
 	t.savepoints = append(t.savepoints, savepoint{name, t.mark()})
 	return nil
@@ -94,20 +111,15 @@ func (t *Transaction) Release(ctx context.Context, name string) error {
 	if at == 0 && t.restarts() {
 		return t.releaseRestart(ctx)
 	}
-	if t.space != nil {
-		if err := t.space.Release(at); err != nil {
-			return err
-		}
-	}
 	t.ReadOnly = t.savepoints[at].mark.readOnly
-	t.savepoints = t.savepoints[:at]
+	t.releaseFrom(at)
 	return nil
 }
 
 // Abandon forgets a savepoint of a statement that has failed as a whole, so that the failure reaches back to the savepoint before.
 func (t *Transaction) Abandon(name string) {
 	if at, err := t.find(name); err == nil {
-		t.savepoints = t.savepoints[:at]
+		t.releaseFrom(at)
 	}
 }
 
@@ -118,34 +130,28 @@ func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 		return err
 	}
 	if at == 0 && t.restarts() {
+		to := t.savepoints[0].mark
 		t.keepsLocks = true
 		t.release(false)
-		t.again()
+		t.again(to)
 		return nil
 	}
 	to := t.savepoints[at].mark
-	undone := t.script.Cut(to.steps)
-	if w := t.space; w != nil { // Else the next statement replays what is left of the script.
-		err := w.RollbackTo(at)
-		if err == nil && script.Deferred(undone) && !script.Deferred(t.script.Steps) {
-			err = w.CheckAtOnce()
-		}
-		if err != nil {
-			return err
-		}
+	written := t.changes.WrittenSince(to.changes)
+	t.releaseFrom(at + 1)
+	t.changes.RollbackTo(to.changes, t.comparesReads())
+	if t.hot.undo(); t.state != nil {
+		t.state.adopted.RollbackTo(to.adopted)
 	}
 	t.releaseAdvisory(to.advisory)
 	t.locks.Cut(to.locks)
-	t.savepoints, t.listens = t.savepoints[:at+1], t.listens[:to.listens]
-	if err := t.rollBackSequences(to.sequences); err != nil {
-		return err
-	}
+	t.listens = t.listens[:to.listens]
 	if t.phase == Failed {
 		t.phase = Explicit
 	}
-	t.constraints, t.ReadOnly = to.constraints, to.readOnly
+	t.undoable, t.ReadOnly = to.undoable, to.readOnly
 	t.Use(to.settings, to.base)
-	return t.keepReads(ctx, undone)
+	return t.keepReads(ctx, to.reads, written)
 }
 
 // CockroachDB's protocol for clients that retry, and its libraries', is a savepoint
@@ -172,7 +178,7 @@ func (t *Transaction) restarts() bool {
 
 // setRestart is SAVEPOINT cockroach_restart.
 func (t *Transaction) setRestart() error {
-	untouched := !t.queried && !t.inWorkspace() && len(t.script.Steps) == 0 && (len(t.locks.Items()) == 0 || t.restarts()) && t.xact == 0 && len(t.advisoryLocks) == 0
+	untouched := !t.started() && (len(t.locks.Items()) == 0 || t.restarts()) && t.xact == 0 && len(t.advisoryLocks) == 0
 	if !untouched || len(t.savepoints) > 0 && !t.restarts() {
 		return pgerr.Unsupported("SAVEPOINT %s is not supported after the first statement of a transaction", restartSavepoint).
 			WithHint("Use another name for a savepoint that is not to commit when it is released.")
@@ -186,11 +192,12 @@ func (t *Transaction) setRestart() error {
 // releaseRestart commits. The client has a transaction still, since it will say COMMIT, but
 // that takes nothing else any more. After a conflict it can begin anew.
 func (t *Transaction) releaseRestart(ctx context.Context) error {
+	to := t.savepoints[0].mark
 	t.keepsLocks = true
 	err := t.Commit(ctx)
 	var e *pgerr.Error
 	if errors.As(err, &e) && (e.Code == pgerr.SerializationFailure || e.Code == pgerr.DeadlockDetected) {
-		t.again()
+		t.again(to)
 		return err
 	}
 	t.unlock(t.committed)
@@ -210,9 +217,10 @@ func (t *Transaction) follow() *Transaction {
 
 // again begins a transaction that is where this one was when it set the savepoint. It has
 // its locks: who lost once to those who were faster has its turn now.
-func (t *Transaction) again() {
-	next, to := t.follow(), t.savepoints[0].mark
+func (t *Transaction) again(to mark) {
+	next := t.follow()
 	next.began, next.ReadOnly, next.listens = t.began, to.readOnly, t.listens[:to.listens]
-	next.savepoints = t.savepoints[:1]
+	to.changes = next.changes.Mark()
+	next.savepoints = []savepoint{{restartSavepoint, to}}
 	t.Use(to.settings, to.base)
 }

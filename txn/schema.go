@@ -2,15 +2,12 @@ package txn
 
 import (
 	"context"
-	"slices"
 
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/replay"
-	"polyreme/txn/plans"
 )
 
 // The schema of a transaction with DDL
@@ -40,8 +37,7 @@ func (c *Client) FollowDDL(ctx context.Context, p *Portal) error {
 	return c.refit(ctx, p, cat)
 }
 
-// followBefore comes before each statement of a transaction with DDL. One that cannot follow the DDL of others would keep their old roles
-// and privileges, so after a change of these only the first superuser may go on.
+// followBefore comes before each statement of a transaction with DDL.
 func (c *Client) followBefore(ctx context.Context, p *Portal) error {
 	t := c.tx
 	if !c.ranDDL() || t.Failed() || p.Plan.ForPart > 0 || p.Plan.ControlsTransaction() {
@@ -50,37 +46,11 @@ func (c *Client) followBefore(ctx context.Context, p *Portal) error {
 	if err := c.reach(ctx, raftlog.OnlySchema); err != nil {
 		return err
 	}
-	newest, err := c.node.Catalogs.Newest(ctx)
-	if err != nil || t.script.Schema().Base == newest.Version {
+	before := t.schema()
+	if err := t.followOthers(ctx); err != nil || t.schema() == before {
 		return err
-	}
-	if err := t.followOthers(ctx); err != nil {
-		return err
-	}
-	exempt := c.settings.Identity().Current == catalog.BootstrapUserOID && !p.Plan.AsksAuthority()
-	if newest.VersionOf(catalog.AuthorityRelation) > t.script.Schema().Base && !exempt {
-		return errSchemaConflict()
 	}
 	return c.refit(ctx, p, c.withLocal(t.schema()))
-}
-
-// checkCurrent refuses DDL that had to be planned for the schema of a snapshot, if others have changed one of its objects since. Its locks came too late for these changes.
-func (t *Transaction) checkCurrent(ctx context.Context, p *plans.Plan) error {
-	if !t.oneSnapshot() || p.Kind != plan.Schema || p.IsLocal() {
-		return nil
-	}
-	newest, err := t.node.Catalogs.Newest(ctx)
-	if err != nil {
-		return err
-	}
-	planned := p.Version
-	if t.changesSchema() {
-		planned = t.script.Schema().Base
-	}
-	if slices.ContainsFunc(p.Changes, func(oid uint32) bool { return oid >= catalog.FirstUserOID && newest.VersionOf(oid) > planned }) {
-		return errSchemaConflict()
-	}
-	return nil
 }
 
 // numberRole gives CREATE ROLE an OID that no other transaction can take before this one commits. Roles belong to all databases, so the reserve of

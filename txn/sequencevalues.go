@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -9,8 +10,10 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/settings"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/sequence"
@@ -18,7 +21,7 @@ import (
 	"polyreme/txn/plans"
 )
 
-// nextval in a workspace draws through the log, so that no other transaction is given the same value
+// nextval draws through the log, so that no other transaction is given the same value
 // whenever this one commits. As in PostgreSQL the values are lost when it does not. So does setval: it is
 // there for all at once, and ROLLBACK does not undo it.
 
@@ -65,60 +68,6 @@ func (c *Client) giveBack(ctx context.Context, back []raftlog.Operation) {
 	}
 }
 
-// freshenSequences has the workspace show where sequences are now, if a statement reads that: no snapshot holds
-// for them. It is about those that the statement names, and those that the session has drawn from.
-func (t *Transaction) freshenSequences(ctx context.Context, p *plans.Plan) error {
-	if !p.Effects.Has(effect.SequenceRows) || p.AsStatement() {
-		return nil
-	}
-	if err := t.reach(ctx, raftlog.Interest{}); err != nil {
-		return err
-	}
-	newest, err := t.node.Store.Reader(ctx)
-	if err != nil {
-		return err
-	}
-	defer newest.Release()
-	for _, oid := range slices.AppendSeq(slices.Clone(p.ReadsRelations), maps.Keys(t.drawn.values)) {
-		if t.sequences.has(oid) || p.Catalog.Replicated().Sequence(oid) == nil {
-			continue
-		}
-		value, called, err := newest.Sequence(oid)
-		if err == nil {
-			err = t.space.ShowSequence(oid, value, called)
-		}
-		if err != nil && pgerr.Code(err) != pgerr.UndefinedTable { // one of the two states may lack it
-			return err
-		}
-	}
-	return nil
-}
-
-// drawValue gives the statement that runs the next value of a sequence; ok is false where the
-// workspace's own state of the sequence counts.
-func (t *Transaction) drawValue(oid uint32) (value int64, ok bool, err error) {
-	if t.current == nil {
-		return 0, false, errDrawsHere()
-	}
-	d := &t.current.Drawn
-	if value, ok = d.Next(oid); ok || t.sequences.note(oid) {
-		return value, ok, nil
-	}
-	if err := t.lockSequence(oid); err != nil {
-		return 0, false, err
-	}
-	if t.drawn.index != t.index { // it may have seen values that others have drawn meanwhile
-		t.node.Values.End(&t.drawn.statement)
-		t.drawn.index = t.index
-	}
-	if value, err = t.node.Values.Next(t.Running(), &t.drawn.statement, oid, t.settings.CommitTimeout); err != nil {
-		return 0, false, err
-	}
-	d.Add(oid, value)
-	t.drawn.values[oid], t.drawn.last, t.drawn.shared = value, oid, oid // whatever becomes of the transaction
-	return value, true, nil
-}
-
 // lockSequence waits for a transaction that alters a sequence. Admit has done so where a constant names it.
 func (t *Transaction) lockSequence(oid uint32) error {
 	if it := locks.OnTable(oid, locks.RowExclusive); !t.locks.Has(it) {
@@ -131,81 +80,112 @@ func errDrawsHere() error {
 	return pgerr.Unsupported("nextval() and setval() in this place are not supported")
 }
 
-// workspaceSequences answers in the workspace of a transaction.
-type workspaceSequences struct {
-	first builtin.Sequences // of the workspace that the statement began in
-	tx    *Transaction
+// drawing serves the statements of a transaction. It implements builtin.Sequences and expr.SequencePositions.
+type drawing struct{ querySequences }
+
+// private returns the position and the definition of a sequence that is local or the transaction's own, and nil for any other.
+func (q drawing) private(oid uint32) (*local.Sequence, *catalog.Relation) {
+	t := q.tx
+	state := t.local
+	if t.current != nil {
+		state = cmp.Or(t.current.local, state)
+	}
+	if at := state.Sequence(oid); at != nil {
+		t.noteSequence(oid)
+		return at, state.Relations().Relation(oid)
+	} else if own := t.sequences[oid]; own != nil {
+		return &own.Sequence, own.relation
+	}
+	return nil, nil
 }
 
-// own returns the sequences of the workspace that the transaction stands on.
-func (q workspaceSequences) own() builtin.Sequences {
-	if q.tx.hasWorkspace() {
-		return q.tx.space.sequences
-	}
-	return q.first
-}
-
-func (q workspaceSequences) NextValue(oid uint32) (int64, error) {
-	if state := q.tx.drawingState(); state.Sequence(oid) != nil {
-		return q.tx.moveLocal(oid, true, func() (int64, error) {
-			value, err := state.NextValue(oid)
-			if err == nil {
-				q.tx.drawn.last, q.tx.drawn.shared = oid, oid
-			}
-			return value, err
-		})
-	}
-	value, err := q.own().NextValue(oid)
-	if t := q.tx; err == nil && t.sequences.has(oid) && !t.replaying {
-		t.drawn.values[oid], t.drawn.last = value, oid
-		t.sequences.moveTo(oid, value, true)
-	}
-	return value, err
-}
-
-func (q workspaceSequences) SetValue(oid uint32, value int64, called bool) error {
+// move has a sequence moved, unless the query has done so in its first run.
+func (q drawing) move(oid uint32, called bool, do func() (int64, error)) (int64, error) {
 	t := q.tx
 	if t.current == nil {
-		return errDrawsHere()
-	} else if state := t.drawingState(); state.Sequence(oid) != nil {
-		_, err := t.moveLocal(oid, called, func() (int64, error) { return value, state.SetValue(oid, value, called) })
-		return err
+		return 0, errDrawsHere()
 	}
-	d := &t.current.Drawn
-	if _, done := d.Next(oid); !done && !t.sequences.note(oid) {
-		if err := t.lockSequence(oid); err != nil {
-			return err
-		}
-		t.node.Values.End(&t.drawn.statement)
-		t.giveBack(t.Running(), t.node.Values.Spare(t.Running(), func(uint32) bool { return true })) // setval ends all reserves.
-		if err := t.node.Values.Set(t.Running(), oid, value, called, t.settings.CommitTimeout); err != nil {
-			return err
-		}
-		d.Add(oid, value)
-		d.Set = true
+	if value, done := t.current.drawn.Next(oid); done {
+		return value, nil
 	}
-	err := q.own().SetValue(oid, value, called)
-	if err != nil || t.replaying {
-		return err
+	value, err := do()
+	if err != nil {
+		return 0, err
+	}
+	if own := t.sequences[oid]; own != nil {
+		own.moved = true
+	}
+	if t.comparesReads() && !t.current.plan.AsStatement() {
+		t.current.drawn.Add(oid, value)
 	}
 	if called {
-		t.drawn.values[oid] = value
+		t.drawn.values[oid] = value // whatever becomes of the transaction
 	}
-	if t.sequences.has(oid) {
-		t.sequences.moveTo(oid, value, called)
-	}
-	return nil
+	return value, nil
 }
 
-func (q workspaceSequences) CurrentValue(oid uint32) (int64, error) {
-	if value, err := (querySequences{q.tx.Client}).CurrentValue(oid); err == nil || q.tx.drawingState().Sequence(oid) != nil {
+func (q drawing) NextValue(oid uint32) (int64, error) {
+	return q.move(oid, true, func() (value int64, err error) {
+		if at, sequence := q.private(oid); at != nil {
+			value, err = at.Next(sequence)
+		} else {
+			value, err = q.tx.drawShared(oid)
+		}
+		if err == nil {
+			q.drawn.last = oid
+		}
+		if err == nil && q.tx.sequences[oid] == nil {
+			q.drawn.shared = oid
+		}
 		return value, err
-	}
-	return q.own().CurrentValue(oid) // which knows the name of a new sequence for its error
+	})
 }
 
-func (q workspaceSequences) LastValue() (int64, error) {
-	return querySequences{q.tx.Client}.LastValue()
+// drawShared gives the statement that runs the next value of a sequence that others draw from, too.
+func (t *Transaction) drawShared(oid uint32) (int64, error) {
+	if err := t.lockSequence(oid); err != nil {
+		return 0, err
+	}
+	if t.drawn.index != t.index { // it may have seen values that others have drawn meanwhile
+		t.node.Values.End(&t.drawn.statement)
+		t.drawn.index = t.index
+	}
+	if run := t.current; !slices.Contains(run.drew, oid) {
+		run.drew = append(run.drew, oid)
+	} else if !slices.Contains(t.drewMany, oid) {
+		t.drewMany = append(t.drewMany, oid)
+	}
+	return t.node.Values.Next(t.Running(), &t.drawn.statement, oid, t.settings.CommitTimeout)
+}
+
+func (q drawing) SetValue(oid uint32, value int64, called bool) error {
+	_, err := q.move(oid, called, func() (int64, error) {
+		if at, sequence := q.private(oid); at != nil {
+			return value, at.Set(sequence, value, called)
+		}
+		t, ctx := q.tx, q.Running()
+		if err := t.lockSequence(oid); err != nil {
+			return 0, err
+		}
+		t.node.Values.End(&t.drawn.statement)
+		t.giveBack(ctx, t.node.Values.Spare(ctx, func(uint32) bool { return true })) // setval ends all reserves.
+		return value, t.node.Values.Set(ctx, oid, value, called, t.settings.CommitTimeout)
+	})
+	return err
+}
+
+// Position implements expr.SequencePositions. No snapshot holds for sequences.
+func (q drawing) Position(oid uint32) ([]types.Value, error) {
+	at, _ := q.private(oid)
+	if at == nil {
+		stored, err := q.storedPosition(q.Running(), oid)
+		if at = &stored; pgerr.Code(err) == pgerr.UndefinedTable { // The snapshot may still have it.
+			return nil, nil
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	return []types.Value{types.IntValue(at.Value), types.BoolValue(at.Called)}, nil
 }
 
 // querySequences serves currval and lastval in queries. nextval and setval
@@ -228,7 +208,7 @@ func (q querySequences) CurrentValue(oid uint32) (int64, error) {
 		return v, nil
 	}
 	name := strconv.FormatUint(uint64(oid), 10)
-	if cat := q.node.Catalogs.Last(); cat != nil {
+	if cat := q.functions.cat; cat != nil {
 		if r := q.withLocal(cat).RelationByOID(oid); r != nil {
 			name = r.Name
 		}
@@ -251,33 +231,5 @@ func (q querySequences) LastValue() (int64, error) {
 
 // hasSequence tells whether a sequence is local, or in this node's catalog, or has been replicated by the transaction.
 func (c *Client) hasSequence(oid uint32) bool {
-	return c.localState().Sequence(oid) != nil || c.node.Catalogs.Sequence(oid) != nil || c.tx != nil && c.tx.sequences.has(oid)
-}
-
-// drawingState has the local sequences of the step that runs. DDL may draw from one that it makes.
-func (t *Transaction) drawingState() *local.State {
-	if st := t.current; st != nil && st.Sets != nil {
-		return st.Sets.State
-	}
-	return t.localState()
-}
-
-// moveLocal calls move for nextval or setval of a local sequence, unless the step has run before. called tells that currval is to give the value.
-func (t *Transaction) moveLocal(oid uint32, called bool, move func() (int64, error)) (int64, error) {
-	t.noteSequence(oid)
-	if t.current == nil {
-		return 0, errDrawsHere()
-	}
-	d := &t.current.Drawn
-	if value, done := d.Next(oid); done {
-		return value, nil
-	}
-	value, err := move()
-	if err != nil {
-		return 0, err
-	}
-	if d.Add(oid, value); called {
-		t.drawn.values[oid] = value
-	}
-	return value, nil
+	return c.localState().Sequence(oid) != nil || c.node.Catalogs.Sequence(oid) != nil || c.tx != nil && c.tx.sequences[oid] != nil
 }

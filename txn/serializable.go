@@ -1,7 +1,7 @@
 package txn
 
 import (
-	"cmp"
+	"bytes"
 	"context"
 	"hash/maphash"
 	"slices"
@@ -17,10 +17,10 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/txn/changeset"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
 	"polyreme/txn/rowlocks"
-	"polyreme/txn/script"
 )
 
 // SERIALIZABLE
@@ -28,8 +28,8 @@ import (
 // A transaction that writes takes effect at its place in the log, so all that it has read must be the same
 // there (Kung and Robinson, On Optimistic Methods for Concurrency Control, 1981). A simple query by key goes
 // into the entry with the digest of its result. For all other reads the entry has the condition that their
-// tables are unchanged. Where they are not, COMMIT rebases the transaction on the newest state, compares there what the client
-// was shown, and tries with that state.
+// tables are unchanged. Where they are not, COMMIT runs each such query on the newest state, with the changes that
+// it had seen, compares what the client was shown, and tries with that state.
 //
 // Where others write to the same tables that often fails. So the transaction holds the tables that it has
 // read (locks.SIRead), and the entries of others that change them wait before they go to the log
@@ -44,16 +44,82 @@ import (
 // heldReads are the tables that a SERIALIZABLE transaction has read, but for single rows.
 type heldReads struct {
 	rowlocks.Reads
-	held   int                // how many of them it holds
-	open   []*resultset.Query // that compute their rows as the client asks for them: the state stays meanwhile
-	shown  bool               // the client has seen rows that are not compared: the state stays
-	asleep *time.Timer        // lets them go while the client does nothing; nil while it does
+	// list has the queries, which take about so many bytes. Of those beyond the budget it has only the tables, each once.
+	list  []*read
+	bytes int64
+	bare  []uint32
+	held  int                // how many of them it holds
+	open  []*resultset.Query // that compute their rows as the client asks for them: the state stays meanwhile
+	shown bool               // the client has seen rows that are not compared: the state stays
+	// overtaken is a query whose functions have taken a newer state, in which its tables are others. The transaction cannot commit a write.
+	overtaken *plans.Plan
+	asleep    *time.Timer // lets them go while the client does nothing; nil while it does
+}
+
+// read is a query whose result has to be the same at COMMIT.
+type read struct {
+	plan   *plans.Plan
+	tables []uint32
+	// query is nil for one that cannot run twice. Its tables must be unchanged then.
+	query    *planner.Query
+	params   []types.Value
+	settings *settings.State
+	// at are the changes that it has seen, and draws has what it has drawn from sequences, or is nil.
+	at    progress
+	draws *execution
+
+	// digest is that of its rows, or of those that it has given its writer. It is complete once done is set.
+	digest uint64
+	done   bool
+	// stopped tells that the client has not asked for the end of the result. digest is then of so many rows.
+	stopped bool
+	rows    int64
+}
+
+// repeatable gives a read all that it needs to run again.
+func (t *Transaction) repeatable(r *read, rows *resultset.Query) {
+	if t.reads.bytes <= t.settings.WorkspaceBytes {
+		r.query, r.params, r.settings, r.at, r.draws = rows.Execution().Plan(), rows.Execution().Params(), t.settings, t.progress(), t.current
+	}
+}
+
+func (t *Transaction) addRead(r *read) {
+	const fixedBytes = 512
+	t.changes.Use(r.plan, r.tables)
+	if r.query == nil {
+		if !slices.ContainsFunc(r.tables, func(table uint32) bool { return !slices.Contains(t.reads.bare, table) }) {
+			return
+		}
+		t.reads.bare = append(t.reads.bare, r.tables...)
+	}
+	t.reads.list = append(t.reads.list, r)
+	t.reads.bytes += fixedBytes + types.Footprint(r.params)
+}
+
+// cut forgets all but the first n.
+func (h *heldReads) cut(n int) {
+	for _, r := range h.list[n:] {
+		r.at.release()
+	}
+	h.list, h.bare = h.list[:n], nil
+}
+
+// tables returns those that must be unchanged at COMMIT, sorted.
+func (h *heldReads) tables() (all []uint32) {
+	for _, r := range h.list {
+		for _, table := range r.tables {
+			if at, there := slices.BinarySearch(all, table); !there {
+				all = slices.Insert(all, at, table)
+			}
+		}
+	}
+	return all
 }
 
 // comparesReads tells whether what the transaction reads must be the same when it commits.
 func (t *Transaction) comparesReads() bool { return t.Isolation == ast.Serializable }
 
-// readValidated runs a query in the workspace and adds it to what COMMIT checks.
+// readValidated runs a query and adds it to what COMMIT checks.
 func (t *Transaction) readValidated(ctx context.Context, p *Portal) error {
 	if err := t.stateFor(ctx, p); err != nil {
 		return err
@@ -64,7 +130,7 @@ func (t *Transaction) readValidated(ctx context.Context, p *Portal) error {
 	}
 	var rows raftlog.Rows
 	if take := t.collecting(p, &rows); err == nil && checked {
-		err = t.each(ctx, p, exec.Host{}, take)
+		err = t.each(ctx, p, t.viewOf(t.state, p.Plan.Catalog), exec.Host{}, take)
 	} else if err == nil {
 		err = t.execute(ctx, p, Writing{}, take)
 	}
@@ -79,18 +145,23 @@ const simpleWork = 1 << 20
 
 // expectRow has the log read the row of a simple query again, and tells whether it will.
 func (t *Transaction) expectRow(ctx context.Context, p *Portal) (checked bool, err error) {
-	if !p.Plan.Simple {
+	if !p.Plan.Simple || p.Plan.NamesLocal || !t.isStoredAsPlanned(p.Plan, p.Plan.ReadsRelations[0]) || t.changes.ExpectedBytes() > t.settings.WorkspaceBytes/16 {
 		return false, nil
 	}
-	st := t.step(p, script.Check)
-	st.Operations, st.Tables = []raftlog.Operation{p.Plan.Validated(st.Number, p.Plan.RowSQL, p.Params)}, p.Plan.ReadsRelations
-	t.equipSession(t.space, p.Plan.Catalog)
-	if _, err := t.run(ctx, st, st.Operations); err != nil || st.Operations[0].Took.Work > simpleWork {
-		return false, err
+	x := changeset.Expectation{Operation: p.Plan.Validated(p.Plan.RowSQL, p.Params), Plan: p.Plan, Settings: t.settings, Tables: p.Plan.ReadsRelations}
+	digest, work, err := t.digest(ctx, t.state, &x)
+	if err != nil || work > simpleWork { // It may have failed for a row that the transaction has replaced.
+		return false, context.Cause(ctx)
 	}
-	st.Operations[0].Returns = false
-	t.push(st)
+	x.Expect = digest
+	t.changes.Expect(x)
 	return true, nil
+}
+
+// isStoredAsPlanned tells whether the state of the transaction has a table with the definition that a plan knows.
+func (t *Transaction) isStoredAsPlanned(p *plans.Plan, table uint32) bool {
+	stored, err := t.catalogOf(t.state)
+	return err == nil && stored.RelationByOID(table) != nil && stored.VersionOf(table) == p.Catalog.VersionOf(table)
 }
 
 // witness has the digest of all that has decided about a query of a SERIALIZABLE transaction.
@@ -113,27 +184,33 @@ func (w *witness) see(values []types.Value) {
 	w.hash.Write(w.record)
 }
 
-// beginRead makes the step for what a query is about to read, which end completes. With writes the step comes before their steps, where a
-// second run finds the same rows. There is none for a query that skips rows, and none for one that finds its row by a key and locks it.
-func (t *Transaction) beginRead(p *Portal, query *planner.Query, w Writing, seen *witness) (end func()) {
-	st := t.step(p, script.Check)
-	if st.Reads = replicatedAmong(p.Plan, query.AllTables()); p.Plan.SkipsRows() || len(st.Reads) == 0 {
-		return func() {}
+// beginRead notes what a query is about to read, which end completes. A query that skips rows is left out, and so is one that finds its row by a
+// key and locks it.
+func (t *Transaction) beginRead(p *Portal, rows *resultset.Query, w Writing, seen *witness) (end func(succeeded bool)) {
+	r := &read{plan: p.Plan, tables: replicatedAmong(p.Plan, rows.Execution().Plan().Tables)}
+	if p.Plan.SkipsRows() || len(r.tables) == 0 {
+		return func(bool) {}
 	}
 	if !runsOnce(p.Plan) && !p.Plan.Effects.Has(effect.Notifies) && (w.Repeats || w.Writer == nil && p.Plan.Kind != plan.Write) {
-		st.Params, st.Rerun = p.Params, &script.Rerun{Query: query, Draws: t.current}
+		t.repeatable(r, rows)
 	}
-	byKey := p.Plan.LocksRows() && len(st.Reads) == 1 && (p.Plan.Bounded || p.Plan.Rival)
-	early := w.Writer != nil && !byKey
+	byKey := p.Plan.LocksRows() && len(r.tables) == 1 && (p.Plan.Bounded || p.Plan.Rival)
+	early := w.Writer != nil && !byKey // Its rows may make the transaction take a newer state before it ends.
 	if early {
-		t.push(st)
+		t.addRead(r)
 	}
-	return func() {
-		if st.Rerun != nil {
-			st.Rerun.Digest, st.Rerun.Done = seen.hash.Sum64(), true
-		}
-		if !early && !(byKey && seen.shown) {
-			t.push(st)
+	state := t.state
+	return func(succeeded bool) {
+		r.digest, r.done = seen.hash.Sum64(), succeeded
+		switch {
+		case early:
+		case succeeded && !(byKey && seen.shown):
+			t.addRead(r)
+			if t.state != state && t.node.Store.Changed(r.tables, state.Index) {
+				t.reads.overtaken = p.Plan
+			}
+		default:
+			r.at.release()
 		}
 	}
 }
@@ -146,30 +223,29 @@ func replicatedAmong(p *plans.Plan, tables []uint32) []uint32 {
 	return slices.DeleteFunc(slices.Clone(tables), func(oid uint32) bool { return p.Catalog.RelationByOID(oid).IsLocal() })
 }
 
-// witnessRows makes the step for a query that computes its rows on demand. The step comes before all that the transaction does
-// between two rows, and its digest is complete when the query is closed.
+// witnessRows is beginRead for a query that computes its rows on demand. Its digest is complete when the query is closed.
 func (t *Transaction) witnessRows(p *Portal, rows *resultset.Query) {
-	st, query := t.step(p, script.Check), rows.Execution().Plan()
-	if st.Reads = replicatedAmong(p.Plan, query.AllTables()); p.Plan.SkipsRows() || len(st.Reads) == 0 {
+	r := &read{plan: p.Plan, tables: replicatedAmong(p.Plan, rows.Execution().Plan().Tables), stopped: true}
+	if p.Plan.SkipsRows() || len(r.tables) == 0 {
 		return
-	} else if runsOnce(p.Plan) || p.Plan.Kind == plan.Write { // Its tables must be unchanged.
-		t.push(st)
+	} else if runsOnce(p.Plan) || p.Plan.Kind == plan.Write {
+		t.addRead(r)
 		return
 	}
-	seen, rerun := newWitness(), &script.Rerun{Query: query, Stopped: true}
-	st.Params, st.Rerun = rows.Execution().Params(), rerun
-	t.push(st)
+	seen := newWitness()
+	t.repeatable(r, rows)
+	t.addRead(r)
 	rows.Around = func(step func() error) error {
 		err := step()
-		if rerun.Stopped = !rows.Ended(); err == nil && rerun.Stopped {
+		if r.stopped = !rows.Ended(); err == nil && r.stopped {
 			seen.see(rows.Values())
-			rerun.Rows++
+			r.rows++
 		}
 		return err
 	}
 	closed := rows.Closed
 	rows.Closed = func() {
-		rerun.Digest, rerun.Done = seen.hash.Sum64(), true
+		r.digest, r.done = seen.hash.Sum64(), true
 		t.reads.open = slices.DeleteFunc(t.reads.open, func(other *resultset.Query) bool { return other == rows })
 		closed()
 	}
@@ -183,18 +259,21 @@ func (t *Transaction) endReads() {
 	}
 }
 
-// rerun runs the query of a step again, without locks and without writes, and returns its digest.
-func (t *Transaction) rerun(ctx context.Context, st *script.Step) (digest uint64, err error) {
+// rerun runs a query again on a state, without locks and without writes, and returns its digest.
+func (t *Transaction) rerun(ctx context.Context, r *read, s *state) (digest uint64, err error) {
 	defer func(now *settings.State) { t.settings = now }(t.settings)
-	defer t.running(cmp.Or(st.Rerun.Draws, st))()
-	t.settings = st.Settings
-	seen, left := newWitness(), st.Rerun.Rows
-	if st.Rerun.Stopped && left == 0 {
+	t.settings = r.settings
+	if r.draws != nil {
+		defer t.running(&execution{plan: r.plan, drawn: r.draws.drawn.Again()})()
+	}
+	seen, left := newWitness(), r.rows
+	if r.stopped && left == 0 {
 		return seen.hash.Sum64(), nil
 	}
-	err = t.each(ctx, &Portal{Plan: st.Plan, Params: st.Params, Planned: st.Rerun.Query}, exec.Host{Witness: seen.see}, func(row []types.Value) error {
+	p := &Portal{Plan: r.plan, Params: r.params, Planned: r.query, rerun: true}
+	err = t.each(ctx, p, t.viewAt(s, r.plan.Catalog, r.at.clone()), exec.Host{Witness: seen.see}, func(row []types.Value) error {
 		seen.see(row)
-		if left--; st.Rerun.Stopped && left == 0 {
+		if left--; r.stopped && left == 0 {
 			return ErrEnough
 		}
 		return nil
@@ -205,69 +284,84 @@ func (t *Transaction) rerun(ctx context.Context, st *script.Step) (digest uint64
 // runsOnce tells whether a statement calls functions that must not run a second time.
 func runsOnce(p *plans.Plan) bool { return p.Effects.Has(effect.Calls | effect.TakesAdvisory) }
 
-// recheck runs the query of a step again. It must show its client the same, and give its write the same rows.
-func (t *Transaction) recheck(ctx context.Context, st *script.Step) error {
-	if st.Rerun == nil || !st.Rerun.Done {
-		return script.Conflict(st)
+// recheckReads fails unless all that a SERIALIZABLE transaction has read is the same in a newer state than its own.
+func (t *Transaction) recheckReads(ctx context.Context, newer *state) error {
+	if !t.comparesReads() || t.state == nil {
+		return nil
 	}
-	digest, err := t.rerun(ctx, st)
-	if err == nil && digest != st.Rerun.Digest || dependsOnData(err) {
-		return script.Conflict(st)
+	for _, x := range t.changes.Expected {
+		if t.node.Store.Changed(x.Tables, t.state.Index) {
+			digest, _, err := t.digest(ctx, newer, &x)
+			if err := sameResult(x.Plan, bytes.Equal(digest, x.Expect), err); err != nil {
+				return err
+			}
+		}
+	}
+	for _, r := range t.reads.list {
+		if !t.node.Store.Changed(r.tables, t.state.Index) {
+			continue
+		} else if r.query == nil || !r.done {
+			return rowlocks.ErrReadChanged(r.plan)
+		}
+		digest, err := t.rerun(ctx, r, newer)
+		if err := sameResult(r.plan, digest == r.digest, err); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sameResult returns the error for a query that has run again.
+func sameResult(p *plans.Plan, same bool, err error) error {
+	if err == nil && !same || dependsOnData(err) {
+		return rowlocks.ErrReadChanged(p)
 	}
 	return err
 }
 
-// keepReads keeps what a SERIALIZABLE transaction has read in steps that ROLLBACK TO has undone: the client
-// knows it, whatever became of the writes around it.
-func (t *Transaction) keepReads(ctx context.Context, undone []*script.Step) error {
-	var written []uint32
-	for _, st := range undone {
-		if st.Form != script.Check {
-			written = slices.Concat(written, st.Tables, st.Plan.Changes)
-			continue
-		}
-		read := slices.Concat(st.Reads, st.Tables)
-		if !t.comparesReads() || st.Violation != nil || len(read) == 0 {
-			continue
-		}
-		if slices.ContainsFunc(read, func(table uint32) bool { return slices.Contains(written, table) }) && !t.readAgain(ctx, st) {
-			st.Reads, st.Rerun, st.Operations, st.Tables = read, nil, nil, nil // its tables must be unchanged
-		}
-		t.script.Push(st)
+// recheckOnNewest is recheckReads for the newest state. The transaction keeps its own.
+func (t *Transaction) recheckOnNewest(ctx context.Context) error {
+	newest, err := t.newestState(ctx)
+	if err != nil {
+		return err
 	}
-	return context.Cause(ctx)
+	defer newest.release()
+	return t.recheckReads(ctx, newest)
 }
 
-// readAgain gives the queries of a step the digests that they have without the writes that were undone, so
-// that others' changes are still noticed. It tells whether that could be done.
-func (t *Transaction) readAgain(ctx context.Context, st *script.Step) bool {
-	if !t.hasWorkspace() || st.Catalog.Replicated() != t.schema() && st.Plan.Private {
-		return false
-	} else if st.Rerun != nil && st.Rerun.Done {
-		digest, err := t.rerun(ctx, st)
-		st.Rerun.Digest = digest
-		return err == nil
-	}
-	for i := range st.Operations {
-		st.Operations[i].Returns = true
-		t.equipSession(t.space, st.Catalog)
-		_, err := t.run(ctx, st, st.Operations[i:i+1])
-		if st.Operations[i].Returns = false; err != nil {
-			return false
+// keepReads follows ROLLBACK TO, which has undone the writes to some tables. The client knows what was read since the savepoint, whatever became of
+// these writes. So such a query gets the digest that it has without them, and the changes of others are still noticed.
+func (t *Transaction) keepReads(ctx context.Context, first int, undone []uint32) error {
+	for _, r := range t.reads.list[min(first, len(t.reads.list)):] {
+		if t.changes.Use(r.plan, r.tables); r.query == nil {
+			continue
+		}
+		sameSchema := len(r.at.ddl.Statements) == len(t.changes.Statements) && r.at.ddl.Local.Relations() == t.local.Relations()
+		r.at.release()
+		r.at = t.progress()
+		if !sameSchema && (r.plan.Private || r.plan.NeedsLocal()) || !r.done {
+			r.query = nil
+		} else if slices.ContainsFunc(r.plan.ReadsRelations, func(table uint32) bool { return slices.Contains(undone, table) }) {
+			var err error
+			if r.digest, err = t.rerun(ctx, r, t.state); err != nil {
+				r.query = nil
+			}
 		}
 	}
-	return len(st.Operations) > 0
+	return context.Cause(ctx)
 }
 
 // checkReads brings a transaction that is about to commit to a state after which the tables that it has
 // read are unchanged, as far as this node knows. again tells that the log has found otherwise. Those that
 // share a table take turns, for each would undo the other's check.
 func (t *Transaction) checkReads(ctx context.Context, again bool) error {
-	read := t.script.Read()
+	read := t.reads.tables()
 	if len(read) == 0 || t.isPrepared() {
 		return nil
+	} else if p := t.reads.overtaken; p != nil {
+		return rowlocks.ErrReadChanged(p)
 	}
-	tables := slices.Compact(slices.Sorted(slices.Values(slices.Concat(read, t.script.Written()))))
+	tables := slices.Compact(slices.Sorted(slices.Values(slices.Concat(read, t.changes.Written()))))
 	turns := make([]locks.Item, len(tables))
 	for i, table := range tables {
 		turns[i] = locks.OnTurn(table)
@@ -279,23 +373,23 @@ func (t *Transaction) checkReads(ctx context.Context, again bool) error {
 	if again {
 		g.Join(t.lockIfPossible(ctx, locks.OnTables(read, locks.SIRead)))
 	}
-	if err := t.reachIndex(ctx, max(t.index, g.AsNewAs())); err != nil || !again && !t.node.Store.Changed(read, t.state) {
+	if err := t.reachIndex(ctx, max(t.index, g.AsNewAs())); err != nil || !again && !t.node.Store.Changed(read, t.state.Index) {
 		return err
 	}
-	return t.rebase(ctx)
+	return t.advance(ctx)
 }
 
 // readConditions say that the tables which the transaction has read are as in its state.
 func (t *Transaction) readConditions() (conditions []raftlog.Condition) {
-	for _, table := range t.script.Read() {
+	for _, table := range t.reads.tables() {
 		if table >= catalog.FirstUserOID {
-			conditions = append(conditions, raftlog.Condition{Relation: table, Index: t.state})
+			conditions = append(conditions, raftlog.Condition{Relation: table, Index: t.state.Index})
 		}
 	}
 	if conditions == nil {
 		return nil
 	}
-	return append(conditions, raftlog.Condition{Index: t.state})
+	return append(conditions, raftlog.Condition{Index: t.state.Index})
 }
 
 // holdReads has a SERIALIZABLE transaction hold what it reads, before the statement of p.
@@ -304,7 +398,7 @@ func (t *Transaction) holdReads(ctx context.Context, p *plans.Plan) error {
 		return nil
 	}
 	t.stopIdleTimer()
-	r, wrote := &t.reads, p.Kind != plan.Read || len(t.script.Wrote) > 0
+	r, wrote := &t.reads, p.Kind != plan.Read || len(t.changes.Wrote) > 0
 	r.Note(p, wrote)
 	if r.held == len(r.Tables) || !wrote && p.Last.Load() {
 		return nil
@@ -314,13 +408,13 @@ func (t *Transaction) holdReads(ctx context.Context, p *plans.Plan) error {
 	r.held = len(r.Tables)
 	t.index = max(t.index, g.AsNewAs()) // a state that is taken later is as new
 	// What only reads is never refused, and might be in a newer state.
-	if t.space == nil || g.AsNewAs() <= t.space.Index || r.shown || len(r.open) > 0 || !wrote && len(t.script.Steps) > 0 {
+	if t.state == nil || g.AsNewAs() <= t.state.Index || r.shown || len(t.open) > 0 || !wrote && len(r.list)+len(t.changes.Expected) > 0 {
 		return nil
 	}
-	if err := t.reachIndex(ctx, g.AsNewAs()); err != nil || !t.node.Store.Changed(fresh, t.space.Index) {
+	if err := t.reachIndex(ctx, g.AsNewAs()); err != nil || !t.node.Store.Changed(fresh, t.state.Index) {
 		return err
 	}
-	return t.rebase(ctx)
+	return t.advance(ctx)
 }
 
 // startIdleTimer has the SIRead locks expire if the client sends nothing for locks.ReadsHeldAsleep.

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"polyreme/locks"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
-	"polyreme/txn/script"
 )
 
 // Waits at REPEATABLE READ
@@ -18,53 +18,39 @@ import (
 // its snapshot before it waits, as in PostgreSQL.
 func (c *Client) lockBehindSnapshot(ctx context.Context, p *plans.Plan, items []locks.Item) error {
 	t, query := c.tx, p.Kind == plan.Read && !p.LocksRows()
-	if t == nil || !t.repeatableRead() || !t.Explicit() || t.reader != nil || t.inWorkspace() {
+	if t == nil || !t.repeatableRead() || !t.Explicit() || t.hasRun {
 		return c.lockTables(ctx, items, locks.Block, query)
 	}
 	if _, free := c.locks.Try(items); !free {
 		if err := c.freshen(ctx); err != nil {
 			return err
 		}
-		if err := t.takeSnapshot(ctx); err != nil {
+		if err := t.ensureState(ctx); err != nil {
 			return err
 		}
 	}
 	return c.lockTables(ctx, items, locks.Block, query)
 }
 
-// dropUnfitSnapshot gives up a snapshot that nothing has been read of, if the plan that has come of the wait for its locks cannot
-// run on it. That goes also for DDL which calls functions for the rows of a table, or goes over a large one: it needs the newest.
-func (t *Transaction) dropUnfitSnapshot(ctx context.Context, p *plans.Plan) error {
+// dropUnfitSnapshot gives up a snapshot that nothing has been read of, if the plan that has come of the wait for its locks cannot run on it.
+func (t *Transaction) dropUnfitSnapshot(p *plans.Plan) error {
 	s, err := t.snapshot()
-	if err != nil {
-		return err
+	if err == nil && !s.Serves(p, t.committedUnder(p.Catalog)) {
+		t.state.release()
+		t.state, t.hasRun = nil, false
 	}
-	_, adopts, runs := s.For(p, p.Catalog)
-	if runs && p.Kind == plan.Schema {
-		large, err := t.overLargeTables(ctx, p.Ops)
-		if runs = p.Scans == nil && len(large) == 0; err != nil {
-			return err
-		}
-	}
-	if !runs || adopts && !t.repeatableRead() {
-		t.reader.Release()
-		t.reader, t.seen = nil, seen{}
-	}
-	return nil
+	return err
 }
 
 // Reserve is the part of PREPARE in a transaction: it locks the tables that the statement names, and takes the snapshot.
 func (c *Client) Reserve(ctx context.Context, p *plans.Plan) error {
 	err := c.lockBehindSnapshot(ctx, p, p.TableLocks)
-	if t := c.tx; err == nil && t != nil && t.repeatableRead() && !t.inWorkspace() {
+	if t := c.tx; err == nil && t != nil && t.repeatableRead() && !t.hasRun {
 		t.Queried()
-		return cmp.Or(c.freshen(ctx), t.takeSnapshot(ctx))
+		return cmp.Or(c.freshen(ctx), t.ensureState(ctx))
 	}
 	return err
 }
-
-// onSnapshot tells whether the workspace stands on the state of the transaction's snapshot.
-func (t *Transaction) onSnapshot() bool { return t.reader != nil && t.space.Index == t.reader.Index }
 
 // requestUnchanged is request for rows. At REPEATABLE READ it looks at each row that others hold before it waits
 // and afterwards, and waits no further if that has changed since the snapshot: the transaction fails in any case.
@@ -111,33 +97,26 @@ func (t *Transaction) checkUnchanged(ctx context.Context, items []locks.Item) er
 	}
 	changed, err := t.changedRows(ctx, items)
 	if err == nil && len(changed) > 0 {
-		return script.Conflict(nil)
+		return rowlocks.ErrUpdated()
 	}
 	return err
 }
 
 // lacksRow tells whether the row that a lock is for is not that of the snapshot, but one of the transaction's own with its key.
 func (t *Transaction) lacksRow(it locks.Item) bool {
-	return t.script.Removed(it) || slices.Contains(t.seen.Emptied, it.Key.Relation)
+	adopted := t.state.adopted.Table(catalog.TablePhysical(it.Key.Relation))
+	evicted, _ := adopted.Changed(it.Key.Row) // After a failure the row counts as the snapshot's, which can only make for a conflict.
+	return evicted || adopted.Created() || slices.Contains(t.state.emptied, it.Key.Relation)
 }
 
 // changedRows returns those of some locks whose rows others have changed since the one state of the transaction.
 func (t *Transaction) changedRows(ctx context.Context, items []locks.Item) (_ []locks.Item, err error) {
-	var state rowlocks.State
-	own := t.lacksRow
-	switch {
-	case t.repeatableRead() && t.reader != nil:
-		state.Conn, state.Index = t.reader.Conn, t.reader.Index
-		state.Catalog, err = t.node.Catalogs.At(t.reader.Conn, t.reader.Schema)
-	case t.comparesReads() && t.hasWorkspace(): // only the workspace has that state, with the rows that it has locked and changed
-		state.Conn, state.Index = t.space.Conn, t.space.Index
-		state.Catalog, err = t.Catalog(ctx)
-		own = func(it locks.Item) bool { return t.locks.Covers(locks.Item{Key: it.Key, Mode: locks.ForShare}) }
-	default:
+	if !t.hasSnapshot() {
 		return nil, nil
 	}
+	cat, err := t.catalogOf(t.state)
 	if err != nil {
 		return nil, err
 	}
-	return state.Differing(ctx, t.node.Store, slices.DeleteFunc(slices.Clone(items), own))
+	return rowlocks.Differing(ctx, t.node.Store, t.state.Reader, cat, slices.DeleteFunc(slices.Clone(items), t.lacksRow))
 }

@@ -5,9 +5,9 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/spill"
+	"polyreme/txn/writebuffer"
 )
 
 // What a client keeps in temporary files
@@ -26,20 +26,13 @@ func (c *Client) Space() *spill.Space {
 	return s
 }
 
-// maintenanceSpace is Space for DDL.
-func (c *Client) maintenanceSpace() *spill.Space {
-	s := c.Space()
-	s.SortBytes = c.Threshold(c.settings.MaintenanceBytes)
-	return s
-}
-
 // ownSpace returns where the second go.
 func (c *Client) ownSpace() *spill.Space {
-	if c.changes.Dir == "" {
-		c.changes = *c.node.Store.NewSpace()
+	if c.unlimited.Dir == "" {
+		c.unlimited = *c.node.Store.NewSpace()
 	}
-	c.changes.SortBytes = c.rowsBytes()
-	return &c.changes
+	c.unlimited.SortBytes = c.rowsBytes()
+	return &c.unlimited
 }
 
 // spillResult comes before each row is added to the result of p. It moves those so far to a file where they are many.
@@ -72,48 +65,16 @@ func (c *Client) RowList(p *Portal, call func(add func([]types.Value) error) err
 	return value, cmp.Or(err, failure)
 }
 
-// unlist gives do an operation or, where its rows are such a list in a file, its parts. Each is valid for the call.
-func (c *Client) unlist(op *raftlog.Operation, do func(*raftlog.Operation) error) error {
-	if !op.Listed {
-		return do(op)
+// The shares of polyreme.workspace_mem: for the write buffer, for the ledger of what a transaction has read and locked, and for the rows
+// of the statement that runs.
+func (c *Client) bufferBytes() int64 { return c.Threshold(c.settings.WorkspaceBytes / 6) }
+func (c *Client) ledgerBytes() int64 { return c.Threshold(c.settings.WorkspaceBytes / 8) }
+func (c *Client) rowsBytes() int64   { return c.Threshold(c.settings.WorkspaceBytes / 64) }
+
+// newBuffer returns a write buffer for a transaction, or for the local tables of the session.
+func (c *Client) newBuffer(local bool) *writebuffer.Buffer {
+	if local {
+		return writebuffer.New(c.ownSpace(), c.Threshold(c.settings.TempBufferBytes))
 	}
-	return builtin.EachList(c.Space(), op.Params[0], func(list types.Value) error {
-		part := *op
-		part.Params, part.Sets = builtin.RowValues(list)
-		part.Listed, part.Builds = false, ""
-		return do(&part)
-	})
+	return writebuffer.New(c.ownSpace(), c.bufferBytes())
 }
-
-// The shares of polyreme.workspace_mem: for changed pages, for the steps of the script, and for the encoded rows of the
-// statement that runs, which take some times as much while they become operations.
-func (c *Client) pagesBytes() int64 { return c.Threshold(c.settings.WorkspaceBytes / 3) }
-func (c *Client) stepsBytes() int64 { return c.Threshold(c.settings.WorkspaceBytes / 8) }
-func (c *Client) rowsBytes() int64  { return c.Threshold(c.settings.WorkspaceBytes / 64) }
-
-// spillsAtOnce tells whether the changes of a step had better go to the file right away: they are many, and so were earlier ones.
-func (t *Transaction) spillsAtOnce(rows int) bool {
-	const manyRows = 1000
-	return rows >= manyRows && t.script.Bytes() > t.rowsBytes()
-}
-
-// makeRoom comes before a step. It refuses that where what cannot go to a file has all the memory that it may.
-func (t *Transaction) makeRoom() error {
-	if t.script.Grown() > t.stepsBytes() {
-		var marks []*int
-		for i := range t.savepoints {
-			marks = append(marks, &t.savepoints[i].mark.steps)
-		}
-		if err := t.script.Spill(t.ownSpace(), marks); err != nil {
-			return err
-		}
-	}
-	if t.script.Bytes() > t.settings.WorkspaceBytes {
-		return errTooManyRows
-	}
-	return nil
-}
-
-// errTooManyRows refuses a statement that would have to keep too much in memory.
-var errTooManyRows = pgerr.New(pgerr.OutOfMemory, "the statement keeps more rows than fit into polyreme.workspace_mem").
-	WithHint("Split it into smaller ones, or raise polyreme.workspace_mem.")

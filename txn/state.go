@@ -4,19 +4,119 @@ import (
 	"context"
 
 	"polyreme/locks"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 	"polyreme/txn/plans"
 )
 
 // The state that a statement sees
 //
-// At READ COMMITTED PostgreSQL gives each statement a snapshot of its own. Here the workspace stands on one state. That state is stale
-// for a statement if a table that the statement touches has changed in what was acknowledged before: the leader tells how far that goes.
-// The transaction is rebased then (replay.go). A write by key waits only for changes of the schema and of privileges, since the locks of its rows tell the
-// rest (bykey.go). At the other levels the state stays.
+// At READ COMMITTED each statement has a snapshot of its own, as in PostgreSQL, and a transaction that waits for its client has none. The
+// statements of a function share one for as long as no table that they touch has changed in what was acknowledged before: the leader tells how
+// far that goes. A write by key waits only for changes of the schema and of privileges, since the locks of its rows tell the rest (bykey.go).
+// At the other levels the first snapshot stays (adopt.go).
+//
+// The changes of the transaction are in no snapshot, so taking a newer one costs the same however many they are.
 
-// stateFor has the workspace stand on a state that the statement of p may see, and p planned for it.
+// state is a snapshot of the database. The transaction and its open queries share it.
+type state struct {
+	*sqlfsm.Reader
+	users int
+	// catalog is that of the snapshot, or nil before it is needed.
+	catalog *catalog.Catalog
+	adoption
+}
+
+// release ends one use. It takes nil.
+func (s *state) release() {
+	if s == nil {
+		return
+	}
+	s.users--
+	if s.users == 0 {
+		s.adopted.Close()
+		s.Release()
+	}
+}
+
+// catalogOf returns the catalog of a state.
+func (t *Transaction) catalogOf(s *state) (_ *catalog.Catalog, err error) {
+	if s.catalog == nil {
+		s.catalog, err = t.node.Catalogs.At(s.Conn, s.Schema)
+	}
+	return s.catalog, s.Err(err)
+}
+
+// newestState returns the newest state of this node, which the caller has to release. The changes of the transaction fit its schema.
+func (t *Transaction) newestState(ctx context.Context) (*state, error) {
+	reader, err := t.node.Store.Reader(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s := t.stateOf(reader)
+	cat, err := t.catalogOf(s)
+	if err == nil && len(t.held) == 0 {
+		err = t.followCatalog(cat)
+	}
+	if err != nil {
+		s.release()
+		return nil, err
+	}
+	return s, nil
+}
+
+func (t *Transaction) stateOf(reader *sqlfsm.Reader) *state {
+	if !t.hasRun {
+		t.standing, _ = t.locks.Standing()
+		t.hasRun, t.firstState = true, reader.Index
+	}
+	return &state{Reader: reader, users: 1}
+}
+
+// hasSnapshot tells whether the transaction keeps one state, and has taken it. There may be no transaction.
+func (t *Transaction) hasSnapshot() bool { return t != nil && t.state != nil && t.oneSnapshot() }
+
+// ensureState gives the transaction a state, unless it has one.
+func (t *Transaction) ensureState(ctx context.Context) (err error) {
+	if t.state != nil {
+		return nil
+	}
+	if !t.hasRun {
+		if err := t.reachIndex(ctx, t.index); err != nil {
+			return err
+		}
+	}
+	t.state, err = t.newestState(ctx)
+	return err
+}
+
+// dropState gives up the state, unless the transaction has to keep it.
+func (t *Transaction) dropState() {
+	if !t.oneSnapshot() {
+		t.state.release()
+		t.state = nil
+	}
+}
+
+// advance gives the transaction the newest state. Open queries keep theirs. At SERIALIZABLE all that it has read must be the same there.
+func (t *Transaction) advance(ctx context.Context) error {
+	t.dropState()
+	next, err := t.newestState(ctx)
+	if err != nil {
+		return err
+	}
+	if err := t.recheckReads(ctx, next); err != nil {
+		next.release()
+		return err
+	}
+	t.state.release()
+	t.state = next
+	return nil
+}
+
+// stateFor gives the transaction a state that the statement of p may see, and has p planned for it.
 func (t *Transaction) stateFor(ctx context.Context, p *Portal) error {
 	stale, err := t.staleFor(ctx, p.Plan)
 	if err != nil {
@@ -25,43 +125,37 @@ func (t *Transaction) stateFor(ctx context.Context, p *Portal) error {
 	return t.takeState(ctx, p, stale)
 }
 
-// staleFor waits until this node has a state that a statement may see, and tells whether the workspace has an older one.
+// staleFor waits until this node has a state that a statement may see, and tells whether the transaction has an older one.
 func (t *Transaction) staleFor(ctx context.Context, p *plans.Plan) (stale bool, err error) {
 	switch {
 	case p.GoesByLocks() && !t.oneSnapshot():
 		err = t.reach(ctx, raftlog.OnlySchema)
-		return t.hasWorkspace() && t.lacks(t.admitted, p), err
-	case !t.hasWorkspace():
+		return t.lacks(t.admitted, p), err
+	case !t.hasRun:
 		return false, t.freshen(ctx)
+	case t.oneSnapshot() && p.Effects.Has(effect.SequenceRows): // No snapshot holds for sequences.
+		return false, t.reach(ctx, raftlog.Interest{})
 	case t.oneSnapshot():
 		return false, nil
 	}
 	return t.behind(ctx, p)
 }
 
-// takeState is stateFor once it is known whether the state of the workspace is too old.
-func (t *Transaction) takeState(ctx context.Context, p *Portal, stale bool) (err error) {
+// takeState is stateFor once it is known whether the present state is too old.
+func (t *Transaction) takeState(ctx context.Context, p *Portal, stale bool) error {
 	if stale {
-		err = t.rebase(ctx)
-	} else {
-		err = t.ensureWorkspace(ctx)
+		t.dropState()
 	}
-	if err != nil {
+	if err := t.ensureState(ctx); err != nil {
 		return err
 	}
 	if err := t.freshPlan(ctx, p); err != nil {
 		return err
 	}
-	if err := t.showGone(ctx, p); err != nil {
-		return err
-	}
-	if err := t.showLocal(ctx, p); err != nil {
-		return err
-	}
-	return t.freshenSequences(ctx, p.Plan)
+	return t.showGone(ctx, p)
 }
 
-// behind tells whether the workspace lacks a change of a table that a statement touches, which was
+// behind tells whether the state lacks a change of a table that a statement touches, which was
 // acknowledged before the statement.
 func (t *Transaction) behind(ctx context.Context, p *plans.Plan) (bool, error) {
 	if len(p.Touches) == 0 && !p.Effects.Has(effect.SequenceRows|effect.ReadsByCalls) {
@@ -80,11 +174,11 @@ func (t *Transaction) acknowledgedIndex(ctx context.Context) (raftlog.Index, err
 	return max(t.acknowledged, t.index, t.admitted), err
 }
 
-// outdated tells whether the workspace lacks what the last holders of some locks did to a table that a
+// outdated tells whether the state lacks what the last holders of some locks did to a table that a
 // statement touches.
 func (t *Transaction) outdated(ctx context.Context, g locks.Grant, p *plans.Plan) (bool, error) {
 	index := t.lastHeld(g)
-	if index <= t.space.Index {
+	if t.state == nil || index <= t.state.Index {
 		return false, nil
 	}
 	err := t.reachIndex(ctx, index)
@@ -101,66 +195,7 @@ func (t *Transaction) lastHeld(g locks.Grant) raftlog.Index {
 }
 
 // lacks tells whether a statement might see something else in the state at an index, which this node has,
-// than in that of the workspace.
+// than in that of the transaction.
 func (t *Transaction) lacks(index raftlog.Index, p *plans.Plan) bool {
-	return t.space.Index < index && (p.Effects.Has(effect.SequenceRows|effect.ReadsByCalls) || t.node.Store.Changed(p.Touches, t.space.Index))
-}
-
-// ensureWorkspace gives the transaction a workspace with all its changes, unless it has one.
-func (t *Transaction) ensureWorkspace(ctx context.Context) error {
-	if t.hasWorkspace() {
-		return nil
-	}
-	if err := t.reachIndex(ctx, t.index); err != nil {
-		return err
-	}
-	if !t.repeatableRead() && (t.reader == nil || t.state != 0) {
-		return t.rebase(ctx)
-	}
-	t.closeSpace()
-	err := t.takeSnapshot(ctx)
-	if err == nil {
-		err = t.openOwn(ctx)
-	}
-	if err != nil {
-		return err
-	}
-	return t.replayOrLose(ctx)
-}
-
-// rebase puts what the transaction did on the newest state. Queries that read the workspace keep that one.
-func (t *Transaction) rebase(ctx context.Context) (err error) {
-	if t.space == nil || len(t.space.open) > 0 || t.space.Grown() {
-		t.closeSpace()
-		t.space, err = t.openSpace(ctx, nil)
-	} else if err = t.space.Rebase(); err != nil {
-		err = t.workspaceFailed(ctx, err)
-	}
-	if err != nil {
-		return err
-	}
-	return t.replayOrLose(ctx)
-}
-
-// rebaseAmid is rebase for a statement that is under way.
-func (t *Transaction) rebaseAmid(ctx context.Context) error {
-	if err := t.keepSequences(); err != nil {
-		return err
-	}
-	return t.rebase(ctx)
-}
-
-// takeSnapshot has the transaction see one state.
-func (t *Transaction) takeSnapshot(ctx context.Context) (err error) {
-	if t.reader == nil {
-		t.reader, err = t.node.Store.Reader(ctx)
-	}
-	return err
-}
-
-func (t *Transaction) rebaseOnNewest(ctx context.Context) error {
-	if err := t.catchUp(ctx); err != nil {
-		return err
-	}
-	return t.rebase(ctx)
+	return t.state != nil && t.state.Index < index && (p.Effects.Has(effect.SequenceRows|effect.ReadsByCalls) || t.node.Store.Changed(p.Touches, t.state.Index))
 }

@@ -8,14 +8,13 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/raftlog"
-	"polyreme/txn/script"
 )
 
 // Writes that go straight to the log
 //
 // The simple writes and the DDL of an implicit transaction are held until it ends: they are one entry
 // of the log then, and have never run before. Where something needs their effects earlier, or the
-// client its answers, they are flushed: they run in the workspace, as all other statements do.
+// client its answers, they are flushed: they run on the client's node, as all other statements do.
 
 // Answer is the place of an answer that the client does not have yet.
 type Answer interface {
@@ -34,25 +33,27 @@ func (a *keptAnswer) Fill(result *raftlog.StatementResult) { a.StatementResult =
 func (a *keptAnswer) Settle()                              {}
 func (a *keptAnswer) Drop()                                {}
 
-// heldWrite is a write whose outcome is decided later. Its step is among the last of the script.
+// heldWrite is a write whose outcome is decided later. It is among the last statements of the changes.
 type heldWrite struct {
 	portal *Portal
-	step   *script.Step
+	number int // changeset.Statement.Number
 	answer Answer
 }
 
-// hold makes a write a step that has not run.
+// hold makes a write a statement that only the log runs.
 func (t *Transaction) hold(p *Portal, answer Answer) {
-	st := t.statementStep(p)
-	t.script.Push(st)
-	t.held = append(t.held, heldWrite{p, st, answer})
+	st := t.logStatement(p)
+	t.changes.Add(st)
+	t.changes.MayWrite(p.Plan.MayWrite...)
+	t.created = append(t.created, p.Plan.Created()...)
+	t.held = append(t.held, heldWrite{p, st.Number, answer})
 }
 
 // takeHeld takes the held writes out of the transaction.
 func (t *Transaction) takeHeld() []heldWrite {
 	writes := t.held
 	t.held = nil
-	t.script.Cut(len(t.script.Steps) - len(writes))
+	t.changes.Statements, t.created = nil, nil // Nothing has run before them.
 	return writes
 }
 
@@ -113,7 +114,7 @@ func (t *Transaction) commitHeld(ctx context.Context) error {
 		}
 		result, err := t.send(ctx)
 		switch {
-		case errors.Is(err, errLocksLost) && !t.script.WorkedAhead(): // nothing has run under them, so it takes them again
+		case errors.Is(err, errLocksLost): // nothing has run under them, so it takes them again
 			t.unlock(0)
 			before, result.Status = 0, raftlog.SchemaChanged
 		case err != nil:
@@ -121,8 +122,8 @@ func (t *Transaction) commitHeld(ctx context.Context) error {
 		case result.Status == raftlog.Applied:
 			results := make([]raftlog.StatementResult, len(t.held))
 			for i, w := range t.held {
-				if w.step.Number < len(result.Statements) {
-					results[i] = result.Statements[w.step.Number]
+				if w.number < len(result.Statements) {
+					results[i] = result.Statements[w.number]
 					t.countStraight(ctx, w.portal.Plan, &results[i])
 				}
 			}
@@ -176,12 +177,13 @@ func (t *Transaction) holdsOnlyStraight() bool {
 	return !slices.ContainsFunc(t.held, func(w heldWrite) bool { return !goesStraight(w.portal.Plan) })
 }
 
-// commitFlushed commits held writes by way of the workspace. At first their locks yield to other such
+// commitFlushed commits held writes by way of the write buffer. At first their locks yield to other such
 // writes, so that these may go straight again once no block wants the table. If one of them is faster, they
 // run again with locks that do not: the client has had no answer yet.
 func (t *Transaction) commitFlushed(ctx context.Context) error {
-	before, simple := len(t.locks.Items()), t.holdsOnlyStraight() && !t.changesSchema() && len(t.held) == len(t.script.Steps)
+	before, simple := len(t.locks.Items()), t.holdsOnlyStraight() && !t.changesSchema()
 	writes := t.takeHeld()
+	simple = simple && !t.changes.Writes()
 	t.Isolation = ast.ReadCommitted // they change rows by key, and see nothing else: every level is the same to them
 	for t.yields = simple; ; t.yields = false {
 		results, err := t.runHeld(ctx, writes)
@@ -189,14 +191,14 @@ func (t *Transaction) commitFlushed(ctx context.Context) error {
 			err = t.fireDeferred(ctx, nil)
 		}
 		if err == nil {
-			err = t.commitScript(ctx)
+			err = t.commitChanges(ctx)
 		}
 		if !conflicts(err) || !t.yields {
 			return answer(writes, results, err)
 		}
-		t.closeSpace()
-		t.script.Close()
-		t.script = script.Script{}
+		t.dropState()
+		t.changes.RollbackTo(t.begun, false)
+		t.changes.Replaced, t.hasRun = nil, false
 		t.locks.Cut(before)
 	}
 }
@@ -204,7 +206,7 @@ func (t *Transaction) commitFlushed(ctx context.Context) error {
 // answerFailed answers the held writes of an entry that has failed. Those before the one that failed have
 // what they would have returned.
 func (t *Transaction) answerFailed(ctx context.Context, result *raftlog.Result) error {
-	n := slices.IndexFunc(t.held, func(w heldWrite) bool { return w.step.Number == result.Statement })
+	n := slices.IndexFunc(t.held, func(w heldWrite) bool { return w.number == result.Statement })
 	if n < 0 {
 		return t.refusal(result)
 	}

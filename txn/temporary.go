@@ -68,14 +68,14 @@ func (c *Client) ownTemporary(ctx context.Context) error {
 // after any use of a temporary one.
 func (c *Client) NoteUse(r *catalog.Relation) {
 	if c.tx != nil && r != nil && r.IsTemporary() {
-		c.tx.script.UsedTemporary = true
+		c.tx.usedTemporary = true
 	}
 }
 
 // notePlan is NoteUse for all that a statement names.
 func (c *Client) notePlan(p *plans.Plan) {
 	if t := c.tx; t != nil && c.temporary.number != 0 {
-		t.script.UsedTemporary = t.script.UsedTemporary || p.UsesTemporary()
+		t.usedTemporary = t.usedTemporary || p.UsesTemporary()
 	}
 }
 
@@ -85,7 +85,7 @@ func (c *Client) noteSequence(oid uint32) { c.NoteUse(c.localState().Relations()
 // DropTemporary drops the temporary relations of the session, as a transaction of
 // its own.
 func (c *Client) DropTemporary(ctx context.Context) error {
-	c.locals.drop()
+	c.dropLocal()
 	if c.temporary.emptied = nil; !c.temporary.locked {
 		return nil
 	}
@@ -132,7 +132,7 @@ func (t *Transaction) planOnCommit(ctx context.Context, ofLocal bool) (*plan.Sta
 	others := func(oid uint32) bool { return cat.RelationByOID(oid).IsLocal() != ofLocal }
 	empty, dirty := slices.DeleteFunc(slices.Clone(t.temporary.emptied), others), map[uint32]bool{}
 	for _, oid := range empty {
-		if t.script.Wrote[oid] {
+		if t.changes.Wrote[oid] {
 			dirty[oid] = true
 		}
 	}
@@ -146,7 +146,7 @@ func (t *Transaction) planOnCommit(ctx context.Context, ofLocal bool) (*plan.Sta
 			empty, dirty[c.Relation] = append(empty, c.Relation), true
 		}
 	}
-	if len(drop)+len(dirty) == 0 && !t.changesSchema() && t.localState() == t.script.Committed {
+	if len(drop)+len(dirty) == 0 && !t.changesSchema() && t.localState() == t.locals.state {
 		return nil, nil, nil
 	}
 	st, err := plan.EndTransaction(cat, t.temporary.schema(), drop, empty, func(oid uint32) bool { return dirty[oid] })

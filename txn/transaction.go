@@ -7,13 +7,12 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/notify"
-	"polyreme/sqlfsm"
-	"polyreme/txn/script"
+	"polyreme/txn/catalogrows"
+	"polyreme/txn/changeset"
 )
 
 // Phase is where a transaction is in its life. The package's doc has the transitions.
@@ -45,32 +44,36 @@ type Transaction struct {
 	end     time.Time       // by transaction_timeout; zero for never
 	xact    int64           // its id, 0 for none
 
-	script      script.Script
-	savepoints  []savepoint
-	held        []heldWrite  // the last steps of the script, which have not run yet
-	current     *script.Step // that runs now, or nil
-	replaying   bool         // it has run before
-	unwritten   []*Unwritten // of the statements that run, the outermost first
-	writes      int          // counts its statements that have changed rows
-	sequences   ownSequences
-	constraints constraints
-	duties      duties
-	files       []interface{ Close() } // temporary ones that last as long as it does
+	changes    changeset.Set
+	begun      changeset.Mark // of the changes, when it began
+	savepoints []savepoint
+	held       []heldWrite  // the last statements of the changes, which have not run
+	current    *execution   // that runs now, or nil
+	unwritten  []*Unwritten // of the statements that run, the outermost first
+	writes     int          // counts its statements that have changed rows
+	undoable
+	duties duties
+	files  []interface{ Close() } // temporary ones that last as long as it does
+	// usedTemporary tells that it has used a temporary object, also in statements that are undone.
+	usedTemporary bool
+	// drewMany are the shared sequences of which one statement has drawn several values.
+	drewMany []uint32
+	// ending follows all other operations of its entry.
+	ending []raftlog.Operation
 
-	space *space        // nil before the first statement that needs it, and after its loss
-	left  []*space      // earlier ones, which queries may still read
-	state raftlog.Index // that the script has run on last; 0 before the first workspace
-	// standing says that the node has kept its locks since before the first workspace.
+	// state is the one that its next statement sees, unless that is too old. It is nil while the transaction needs none.
+	state *state
+	open  []openQuery
+	// hasRun tells that it has had a state, the first of which was firstState. standing says that the node has kept its locks since.
+	hasRun     bool
+	firstState raftlog.Index
 	standing   raftlog.Condition
-	reader     *sqlfsm.Reader // the one snapshot of a transaction that keeps one, unless its workspace does
-	seen       seen
-	awaitedRow locks.Key     // the last row that its write has waited for: FOR KEY SHARE, or while another had only locked it
-	validating time.Duration // All early validations have taken this long.
-	reads      heldReads
-	hot        hotRows
-
-	created []plan.OnCommit // script.Created, from the begin of COMMIT on
-	sealed  sealed          // likewise
+	// trustsLocks tells that it has locked more rows than its entry can check.
+	trustsLocks bool
+	catalogRows catalogrows.Rows
+	awaitedRow  locks.Key // the last row that its write has waited for: FOR KEY SHARE, or while another had only locked it
+	reads       heldReads
+	hot         hotRows
 
 	exports []*export // the snapshots that others may import
 
@@ -88,7 +91,8 @@ func (c *Client) Begin(phase Phase) *Transaction {
 	t := &Transaction{Client: c, phase: phase, moment: c.moment(), initial: c.base, Modes: c.defaultModes()}
 	t.end = c.transactionEnd()
 	t.hadTemporary = c.temporary.number != 0
-	t.script.Committed, c.tx = c.locals.state, t
+	t.local, t.changes.Session, c.tx = c.locals.state, &c.buffers, t
+	t.begun = t.changes.Mark()
 	return t
 }
 
@@ -102,18 +106,21 @@ func (t *Transaction) release(committed bool) {
 	t.Client.tx = nil
 	t.releaseXact()
 	t.host.Ended(committed)
-	t.closeAll()
+	for len(t.open) > 0 {
+		t.open[0].Close()
+	}
+	t.reads.cut(0)
+	t.releaseFrom(0)
+	t.countRows(&t.usage, t.committed != 0)
 	t.keepLocal(committed)
-	t.countRows(func(*script.Step) bool { return true })
-	t.script.Close()
+	t.changes.Close()
 	for _, file := range t.files {
 		file.Close()
 	}
 	t.endExports()
-	if t.reader != nil {
-		t.reader.Release()
-	}
-	t.reads.Learn(len(t.script.Wrote) > 0)
+	t.state.release()
+	t.state = nil
+	t.reads.Learn(len(t.changes.Wrote) > 0)
 }
 
 // Rollback ends the transaction in progress, if there is one, without its effects.
@@ -196,58 +203,11 @@ func (t *Transaction) oneSnapshot() bool {
 // repeatableRead tells whether the transaction has snapshot isolation. SERIALIZABLE does not count.
 func (t *Transaction) repeatableRead() bool { return t.Isolation == ast.RepeatableRead }
 
-// step makes the step of a statement that runs in the workspace only.
-func (t *Transaction) step(p *Portal, form script.Form) *script.Step {
-	return &script.Step{Form: form, Number: t.script.PrivateNumber(), Plan: p.Plan, Settings: t.settings, Catalog: p.Plan.Catalog}
-}
-
-// push adds a step to the script, unless nothing is left of it.
-func (t *Transaction) push(st *script.Step) {
-	if st.Operates() || len(st.Notified)+len(st.Sequences)+len(st.Reads) > 0 {
-		t.script.Push(st)
-	}
-}
-
-// statementStep makes the step of a statement that the log runs.
-func (t *Transaction) statementStep(p *Portal) *script.Step {
-	if p.Plan.IsLocal() {
-		return t.localStep(p)
-	}
-	t.sequences.own(t.sequencesTakenBy(p.Plan))
-	st := &script.Step{Form: script.Statement, Number: t.script.Number(), Plan: p.Plan, Params: p.Params, Settings: t.settings, Catalog: p.Plan.Catalog}
-	if st.Ahead, st.Operations = p.ahead, p.ahead.Rest(p.Plan.Statement, p.operations(st.Number)); p.Plan.Target != 0 {
-		st.Tables = []uint32{p.Plan.Target}
-	}
-	for _, table := range p.Plan.Rewritten() {
-		if t.locks.Has(locks.OnTable(table, locks.AccessExclusive)) { // under a weaker lock only hidden columns get new values
-			st.Tables = append(st.Tables, table)
-		}
-	}
-	for _, it := range p.Plan.TableLocks {
-		if p.Plan.Clears && it.BarsWriters() {
-			st.Tables = append(st.Tables, it.Key.Relation)
-		}
-	}
-	t.keepLists(p)
-	t.script.MayWrite(p.Plan.MayWrite)
-	return st
-}
-
-// keepLists takes over the files with the rows that DDL stores. Its step needs them wherever it runs again.
-func (t *Transaction) keepLists(p *Portal) {
-	if p.Plan.Scans != nil && p.lists != nil {
-		for _, list := range p.lists {
-			t.files = append(t.files, list)
-		}
-		p.lists, p.called, p.Params = nil, false, p.Params[:len(p.Plan.Params)]
-	}
-}
-
 // schema returns the catalog after the transaction's own DDL, without the local relations. It returns nil if there was no DDL.
-func (t *Transaction) schema() *catalog.Catalog { return t.script.Schema().Catalog }
+func (t *Transaction) schema() *catalog.Catalog { return t.changes.Schema().Catalog }
 
 // changesSchema tells whether the transaction has DDL of its own.
-func (t *Transaction) changesSchema() bool { return t.script.Schema().Changed }
+func (t *Transaction) changesSchema() bool { return t.schema() != nil }
 
 // Listen makes a change of what the client listens to when the transaction commits.
 func (t *Transaction) Listen(change notify.Change) { t.listens = append(t.listens, change) }

@@ -7,17 +7,23 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
-	"polyreme/txn/script"
+	"polyreme/txn/changeset"
+	"polyreme/txn/rowlocks"
 )
 
 // Prepare is Commit, but the log keeps the transaction for later, as op says (raftlog.OpPrepare).
 func (c *Client) Prepare(ctx context.Context, op raftlog.Operation) error {
-	err := c.tx.fireDeferred(ctx, nil) // they take locks, too
+	err := c.Flush(ctx)
+	if err == nil {
+		err = c.tx.fireDeferred(ctx, nil) // they take locks, too
+	}
 	if err == nil {
 		err = c.tx.confirm(ctx)
 	}
@@ -28,7 +34,7 @@ func (c *Client) Prepare(ctx context.Context, op raftlog.Operation) error {
 		op, err = sqlfsm.WithLocks(op, c.locks.Encode(), c.tx.advisoryLocks)
 	}
 	if err == nil {
-		err = c.tx.script.Prepare(op, len(c.tx.listens) > 0)
+		err = c.tx.endWith(op)
 	}
 	if err == nil {
 		_, err = c.assignXact(ctx)
@@ -83,72 +89,58 @@ func (c *Client) awaitPrepared(ctx context.Context, held *raftlog.Result) error 
 		if at := slices.IndexFunc(all, func(p *sqlfsm.Prepared) bool { return p.Xact == xact }); at < 0 {
 			return nil
 		} else if slices.ContainsFunc(locks.OnTables(all[at].Written(), locks.Replacing), c.locks.Has) {
-			return script.Conflict(nil)
+			return rowlocks.ErrUpdated()
 		}
 	}
 }
 
 // isPrepared reports whether the transaction ends with PREPARE TRANSACTION. Its entry has to stay valid for long, so it cannot
 // have the condition that a table is unchanged. The log reads again what it has read at SERIALIZABLE instead, and compares the digests.
-func (t *Transaction) isPrepared() bool { return t.script.Ending != nil }
+func (t *Transaction) isPrepared() bool { return t.ending != nil }
 
-// readsByExecutor tells whether a step has read tables by a query that the log cannot run.
-func readsByExecutor(st *script.Step) bool { return len(st.Reads) > 0 }
+// endWith has the entry end with op, a raftlog.OpPrepare, if the transaction can be kept for later.
+func (t *Transaction) endWith(op raftlog.Operation) error {
+	switch {
+	case len(t.listens) > 0 || t.changes.Effects().Has(effect.Notifies):
+		return pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has executed LISTEN, UNLISTEN, or NOTIFY")
+	case t.changes.Emits():
+		return pgerr.Unsupported("cannot PREPARE a transaction that has emitted a message")
+	case t.usedTemporary:
+		return pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has operated on temporary objects")
+	case len(t.changes.Statements) > 0:
+		return pgerr.Unsupported("cannot PREPARE a transaction that has changed the schema or truncated a table")
+	}
+	t.ending = []raftlog.Operation{op}
+	return nil
+}
 
-// expectReads adds a step by which the log finds that others have changed a row that such a query may have come to.
-func (t *Transaction) expectReads(ctx context.Context) error {
-	if !slices.ContainsFunc(t.script.Steps, readsByExecutor) {
-		return nil
-	}
-	if err := cmp.Or(t.Flush(ctx), t.ensureWorkspace(ctx)); err != nil {
-		return err
-	}
-	cat, err := t.Catalog(ctx)
-	if err != nil {
-		return err
-	}
-	for _, read := range slices.Clone(t.script.Steps) {
-		if !readsByExecutor(read) {
-			continue
-		}
-		st := t.step(&Portal{Plan: read.Plan}, script.Check)
-		st.Catalog, st.Settings = cat, read.Settings
-		for _, oid := range read.Reads {
-			if table := cat.RelationByOID(oid); table != nil && table.Stored() && table.Physical != "" && oid >= catalog.FirstUserOID && !t.script.Made[oid] && !table.IsLocal() {
-				sql, params := t.searchOf(ctx, read, table)
-				st.Operations, st.Tables = append(st.Operations, read.Plan.Validated(st.Number, sql, params)), append(st.Tables, oid)
+// expectReads has the log find it if others change a row that a query of the transaction may have come to.
+func (t *Transaction) expectReads(ctx context.Context) (err error) {
+	for _, r := range t.reads.list {
+		for _, oid := range r.tables {
+			table := r.plan.Catalog.RelationByOID(oid)
+			if table == nil || !table.Stored() || table.Physical == "" || oid < catalog.FirstUserOID || t.changes.Made[oid] || t.changesSchema() {
+				continue
+			} else if !t.isStoredAsPlanned(r.plan, oid) {
+				return errSchemaConflict()
 			}
-		}
-		t.equipLog(st)
-		for i := range st.Operations {
-			if st.Operations[i].Expect, err = t.digestOf(ctx, st, &st.Operations[i]); err != nil {
+			x := changeset.Expectation{Operation: r.plan.Validated(t.searchOf(ctx, r, table)), Plan: r.plan, Settings: cmp.Or(r.settings, t.settings), Tables: []uint32{oid}}
+			x.StepsMax = 0 // Its table bounds it.
+			if x.Expect, _, err = t.digest(ctx, t.state, &x); err != nil {
 				return err
 			}
+			t.changes.Expect(x)
 		}
-		t.push(st)
 	}
 	return nil
 }
 
-// searchOf returns a query for all rows of a table that a step may have read, and its parameters.
-func (t *Transaction) searchOf(ctx context.Context, read *script.Step, table *catalog.Relation) (sql string, params []types.Value) {
-	if p := read.Plan; p.ForPart == 0 && p.ForCall == 0 && read.Rerun != nil && p.Catalog.RelationByOID(table.OID).Version == table.Version {
+// searchOf returns a query for all rows of a table that a query may have read, and its parameters.
+func (t *Transaction) searchOf(ctx context.Context, r *read, table *catalog.Relation) (sql string, params []types.Value) {
+	if p := r.plan; p.ForPart == 0 && p.ForCall == 0 && r.query != nil {
 		if st, err := t.PlanFor(ctx, p, &distribution.Facts{Searches: true}); err == nil && st.Searches[table.OID] != "" {
-			return st.Searches[table.OID], read.Params
+			return st.Searches[table.OID], r.params
 		}
 	}
 	return plan.AllRows(table), nil
-}
-
-// digestOf runs a query of a step, and keeps none of its rows.
-func (t *Transaction) digestOf(ctx context.Context, st *script.Step, query *raftlog.Operation) ([]byte, error) {
-	query.Returns = false
-	defer t.running(st)()
-	t.watcher.Begin(ctx, t.space.Conn)
-	defer t.watcher.End()
-	got, err := t.space.Run(query)
-	if err != nil {
-		return nil, t.workspaceFailed(ctx, err)
-	}
-	return got.Digest, nil
 }

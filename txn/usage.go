@@ -5,13 +5,15 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/exec/storage"
+	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/service/cumulative"
 	"polyreme/sqlfsm"
-	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/changeset"
 	"polyreme/txn/plans"
-	"polyreme/txn/script"
 )
 
 // What a client counts for the cumulative statistics, and how large it finds relations
@@ -26,47 +28,37 @@ func (c *Client) Usage() *cumulative.Pending {
 }
 
 // Changes returns what the transaction in progress, if there is one, has done to the rows of a table.
-func (c *Client) Changes(table uint32) script.Weight {
+func (c *Client) Changes(table uint32) changeset.Weight {
 	if c.tx == nil {
-		return script.Weight{}
+		return changeset.Weight{}
 	}
-	return c.tx.script.Weights()[catalog.TablePhysical(table)]
+	return c.tx.changes.Weights()[table]
 }
 
 // CountedChanges is Changes as a COMMIT would count them.
 func (c *Client) CountedChanges(table uint32) *cumulative.Counts {
 	var usage cumulative.Pending
 	if c.tx != nil {
-		c.tx.countRowsIn(&usage, true, func(*script.Step) bool { return true })
+		c.tx.countRows(&usage, true)
 	}
 	return usage.Of(table)
 }
 
-// countRows counts the row changes in some steps of a transaction that ends.
-func (t *Transaction) countRows(counts func(*script.Step) bool) {
-	t.countRowsIn(&t.usage, t.committed != 0, counts)
-}
-
-// countRowsIn counts as PostgreSQL does: a commit leaves out what came before a TRUNCATE, and a rollback what came after one.
-func (t *Transaction) countRowsIn(usage *cumulative.Pending, commits bool, counts func(*script.Step) bool) {
-	var truncated []uint32
-	for i, st := range t.script.Steps {
+// countRows counts as PostgreSQL does: a commit leaves out what came before a TRUNCATE, and a rollback what came after one.
+func (t *Transaction) countRows(usage *cumulative.Pending, commits bool) {
+	for _, tally := range t.changes.Tallies() {
+		table, others := tally.Table.OID, t.changes.Statements[:tally.After]
 		if commits {
-			st = t.script.Steps[len(t.script.Steps)-1-i]
+			others = t.changes.Statements[tally.After:]
 		}
-		if st.Form == script.Statement && st.Plan.Clears && st.Plan.Fill == nil && !st.Local() {
-			truncated = append(truncated, st.Tables...)
+		truncates := func(st *changeset.Statement) bool {
+			return st.Plan.Clears && st.Plan.Fill == nil && slices.Contains(st.Tables, table)
 		}
-		if st.Form != script.Rows || st.Settings.Uncounted || !counts(st) {
-			continue
+		if tally.Rows() > 0 && !tally.Uncounted && !slices.ContainsFunc(others, truncates) {
+			usage.Count(table, cumulative.Inserted, tally.Inserted)
+			usage.Count(table, cumulative.Updated, tally.Updated)
+			usage.Count(table, cumulative.Deleted, tally.Deleted)
 		}
-		st.Weigh(func(name string, w script.Weight) {
-			if table, ok := sqlfsm.TableOID(name); ok && !slices.Contains(truncated, table) {
-				usage.Count(table, cumulative.Inserted, w.Inserted)
-				usage.Count(table, cumulative.Updated, w.Updated)
-				usage.Count(table, cumulative.Deleted, w.Deleted)
-			}
-		})
 	}
 }
 
@@ -89,23 +81,14 @@ func (c *Client) countStraight(ctx context.Context, p *plans.Plan, result *raftl
 	c.usage.Use(p.Usage.Load())
 }
 
-// usageOf tells how a simple write finds its row. It knows nothing where this node does not have the table yet.
-func (c *Client) usageOf(ctx context.Context, p *plans.Plan) (u *sqlite.Usage) {
-	u = new(sqlite.Usage)
-	_ = c.node.Store.Read(ctx, func(conn *sqlite.Conn) error {
-		stmt, err := conn.Prepare(p.Ops[len(p.Ops)-1].SQL)
-		if err != nil {
-			return err
-		}
-		defer stmt.Close()
-		for _, scan := range stmt.Scans() {
-			if scan.Kind == sqlite.ByKey {
-				u.Scans = append(u.Scans, sqlite.Scan{Tree: scan.Tree, Kind: scan.Kind, Rows: 1})
-			}
-		}
-		return nil
-	})
-	return u
+// usageOf tells how a simple write finds its row, as far as that is known.
+func (c *Client) usageOf(ctx context.Context, p *plans.Plan) *sqlfsm.Usage {
+	reader, err := c.node.Store.Reader(ctx)
+	if err != nil {
+		return new(sqlfsm.Usage)
+	}
+	defer reader.Release()
+	return reader.KeyScans(p.Ops[len(p.Ops)-1].SQL)
 }
 
 // relationSize is catalog.Functions.Size.
@@ -140,31 +123,64 @@ func (c *Client) measure(r *catalog.Relation, trees []cumulative.Tree) (sum cumu
 	if !r.Stored() || r.Physical == "" {
 		return sum, nil
 	}
-	var of func(cumulative.Tree) (cumulative.Size, error)
-	if c.NoteUse(r); r.IsLocal() {
-		of = c.measureLocal
-	} else if t := c.tx; t != nil && t.hasWorkspace() && (t.changesSchema() || c.Changes(r.OID).Rows() > 0) {
-		of = func(tree cumulative.Tree) (cumulative.Size, error) { return cumulative.Measure(t.space.Conn, tree) }
-	} else {
-		ctx := c.Running()
-		if err := c.freshen(ctx); err != nil {
-			return sum, err
+	c.NoteUse(r)
+	ctx := c.Running()
+	own, whole, err := c.measureChanges(ctx, r)
+	var reader *sqlfsm.Reader
+	if err == nil && !whole {
+		if err = c.freshen(ctx); err == nil {
+			reader, err = c.node.Store.Reader(ctx)
 		}
-		reader, err := c.node.Store.Reader(ctx)
-		if err != nil {
-			return sum, err
-		}
+	}
+	if err != nil {
+		return sum, err
+	} else if !whole {
 		defer reader.Release()
-		of = func(tree cumulative.Tree) (cumulative.Size, error) {
-			return c.node.Sizes.Of(reader.Conn, tree, reader.Index, c.node.Store.Written(r.OID))
-		}
 	}
 	for _, tree := range trees {
-		size, err := of(tree)
-		if err != nil {
-			return sum, err
+		size, more := cumulative.Size{}, own
+		if !whole {
+			if size, err = c.node.Sizes.Of(reader.Conn, tree, reader.Index, c.node.Store.Written(r.OID)); err != nil {
+				return sum, err
+			}
 		}
-		sum = cumulative.Size{Bytes: sum.Bytes + size.Bytes, Rows: sum.Rows + size.Rows}
+		if tree.Name != r.Physical {
+			more.Bytes = max(own.Rows, 0) * keyBytes
+		}
+		sum.Bytes, sum.Rows = sum.Bytes+max(size.Bytes, sqlfsm.PageSize)+more.Bytes/sqlfsm.PageSize*sqlfsm.PageSize, sum.Rows+size.Rows+more.Rows
 	}
 	return sum, nil
+}
+
+// keyBytes is what an index is taken to need for a row that is not stored yet.
+const keyBytes = 16
+
+// measureChanges returns what the write buffers add to a table. whole tells that it has no other rows.
+func (c *Client) measureChanges(ctx context.Context, r *catalog.Relation) (size cumulative.Size, whole bool, err error) {
+	rows := c.buffers.Local
+	if !r.IsLocal() && c.tx != nil {
+		rows = c.tx.changes.Rows
+	}
+	if !rows.Table(r.Physical).Created() {
+		w := c.Changes(r.OID)
+		return cumulative.Size{Bytes: w.Stored / max(w.Rows(), 1) * w.Inserted, Rows: w.Inserted - w.Deleted}, false, nil
+	}
+	now := rows.View()
+	defer now.Release()
+	size, err = measureRows(ctx, now.Over(nil, nil), r)
+	return size, true, err
+}
+
+// measureRows reads all rows of a table.
+func measureRows(ctx context.Context, trees storage.Snapshot, table *catalog.Relation) (size cumulative.Size, err error) {
+	rows, err := descriptor.NewTable(table).Open(trees)
+	if err != nil {
+		return size, err
+	}
+	err = rows.Each(func(_ int64, row []types.Value) error {
+		size.Rows++
+		size.Bytes += descriptor.RecordBytes(row)
+		return context.Cause(ctx)
+	})
+	return size, err
 }

@@ -8,8 +8,8 @@ import (
 	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/settings"
-	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/plans"
+	"polyreme/txn/resultset"
 )
 
 // FactsOf returns what is known of the tables and parameters of a statement.
@@ -32,8 +32,8 @@ func (c *Client) FactsOf(ctx context.Context, p *Portal) (*distribution.Facts, e
 	return facts, err
 }
 
-// planned returns the plan by which the executor runs the query of a portal on a connection.
-func (c *Client) planned(ctx context.Context, p *Portal, conn *sqlite.Conn) (*planner.Query, error) {
+// planned returns the plan by which the executor runs the query of a portal on a source.
+func (c *Client) planned(ctx context.Context, p *Portal, source resultset.Source) (*planner.Query, error) {
 	var lacks []string
 	for query := cmp.Or(p.Planned, p.Plan.Planned); ; query = nil {
 		if query == nil {
@@ -46,7 +46,10 @@ func (c *Client) planned(ctx context.Context, p *Portal, conn *sqlite.Conn) (*pl
 				return nil, err
 			}
 		}
-		missing, err := conn.MissingIndexes(query.Indexes)
+		if uint64(source.Schema) == p.Plan.Version && !p.Plan.Private {
+			return query, nil
+		}
+		missing, err := source.Lacking(query.Indexes)
 		if err != nil || missing == nil {
 			return query, err
 		}

@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
+	"polyreme/raftlog"
 	"polyreme/txn/plans"
 )
 
@@ -15,23 +16,23 @@ const (
 	// Queries.
 	readNewest    way = iota // on a state of its own, as new as the consistency level asks
 	readSnapshot             // on the one state of the transaction
-	readWorkspace            // with what the transaction did
+	readOwn                  // with what the transaction did
 	readValidated            // the same, and the log compares the rows
 	readLocked               // the same, with locks of the rows
 	readPinned               // on the state of the query that has called its function
 
 	// Writes.
-	writeStraight  // held, and to the log with the end of the transaction
-	writeWorkspace // in the workspace: DDL, and queries that draw or notify
-	writeModify    // there, by the executor
+	writeStraight // held, and to the log with the end of the transaction
+	writeOwn      // in the transaction: DDL, and queries that draw or notify
+	writeModify   // there, by the executor
 )
 
 var wayNames = [...]string{
-	readNewest: "the newest state", readSnapshot: "the transaction's state", readWorkspace: "the transaction's workspace",
-	readValidated: "the transaction's workspace; COMMIT compares the rows",
-	readLocked:    "the transaction's workspace, with locks",
+	readNewest: "the newest state", readSnapshot: "the transaction's state", readOwn: "the transaction's write buffer",
+	readValidated: "the transaction's write buffer; COMMIT compares the rows",
+	readLocked:    "the transaction's write buffer, with locks",
 	readPinned:    "the state of the calling query",
-	writeStraight: "the log", writeWorkspace: "a workspace, then the log", writeModify: "the executor and a workspace, then the log",
+	writeStraight: "the log", writeOwn: "the write buffer, then the log", writeModify: "the executor and the write buffer, then the log",
 }
 
 // Way says which way a statement would take now.
@@ -49,31 +50,33 @@ func (c *Client) queryWay(p *plans.Plan) way {
 	case c.readsPinned(p):
 		return readPinned
 	case t == nil && p.NeedsLocal():
-		return readWorkspace
+		return readOwn
 	case t == nil:
 		return readNewest
 	case p.LocksRows():
 		return readLocked
 	case t.validates(p):
 		return readValidated
-	case p.NeedsLocal(), t.inWorkspace() && !t.readsFresh(p):
-		return readWorkspace
+	case p.NeedsLocal(), t.hasRun && (len(t.changes.Wrote) > 0 || t.changesSchema()) && !t.readsFresh(p):
+		return readOwn
 	case t.oneSnapshot():
 		return readSnapshot
 	}
 	return readNewest
 }
 
-// readsPinned tells whether a query of a STABLE function has to run on the state of the query that has called that. A transaction that
-// keeps one state has no other before it has a workspace.
+// readsPinned tells whether a query of a STABLE function has to run on what the query sees that has called that.
 func (c *Client) readsPinned(p *plans.Plan) bool {
-	q := c.pinned
-	if q == nil || p.LocksRows() || len(p.ReadsRelations) == 0 && !p.Effects.Has(effect.ReadsByCalls) || p.Effects.Has(effect.SequenceRows) || p.NewerThan(q.Schema) {
+	switch q := c.pinned; {
+	case q == nil || p.LocksRows() || len(p.ReadsRelations) == 0 && !p.Effects.Has(effect.ReadsByCalls) || p.Effects.Has(effect.SequenceRows):
 		return false
-	} else if (p.NamesLocal || p.ShowsLocal()) && !c.servesLocal(p) {
+	case p.NewerThan(raftlog.SchemaVersion(q.Catalog.Version)):
 		return false
+	case p.NamesLocal || p.ShowsLocal():
+		return q.InTransaction() && q.Catalog.Local() == p.Catalog.Local()
+	default:
+		return q.InTransaction() || c.tx == nil || !c.tx.oneSnapshot()
 	}
-	return c.tx == nil || !c.tx.oneSnapshot() || q.InWorkspace() || c.tx.inWorkspace()
 }
 
 // writeWay chooses the way of a write. waits tells that the client can do without the answer until the
@@ -85,20 +88,20 @@ func (c *Client) writeWay(p *plans.Plan, waits bool) way {
 	case p.Modify != nil || p.SelfContained:
 		return writeModify
 	}
-	return writeWorkspace
+	return writeOwn
 }
 
 // mayGoStraight tells whether the client is outside of a block, and has neither read nor written in its transaction. It must have no
 // local relations, which a function could name by a text.
 func (c *Client) mayGoStraight() bool {
 	t := c.tx
-	return (t == nil || !t.Explicit() && !t.inWorkspace() && t.reader == nil) && !c.localState().Relations().HasRelations()
+	return (t == nil || !t.Explicit() && !t.hasRun) && !c.localState().Relations().HasRelations()
 }
 
 // goesStraight tells whether the log may run a write that has run nowhere before.
 func goesStraight(p *plans.Plan) bool {
 	return p.Simple && !p.KeysOff && !p.Effects.Has(effect.SequenceRows) ||
-		p.Modify == nil && p.Fill == nil && p.Scans == nil && !p.IsLocal() && (p.Kind == plan.Schema || p.Clears)
+		p.Modify == nil && p.AsStatement() && !p.IsLocal() && !p.NeedsRows()
 }
 
 // validates tells whether the rows that a query returns must still be the same when the transaction
@@ -108,12 +111,12 @@ func (t *Transaction) validates(p *plans.Plan) bool {
 	return t.comparesReads() && (!t.ReadOnly || t.hadTemporary) && p.Kind == plan.Read && !p.ListsLocks() && p.UsesSchema()
 }
 
-// readsFresh tells whether a query may run outside of the workspace: what the transaction has
+// readsFresh tells whether a query may run without the write buffer: what the transaction has
 // changed itself is not among what it reads. At READ COMMITTED it sees what is committed when it
 // begins.
 func (t *Transaction) readsFresh(p *plans.Plan) bool {
 	if t.comparesReads() || t.changesSchema() || p.Effects.Has(effect.Draws|effect.SequenceRows|effect.ReadsByCalls) || len(p.ReadsRelations) == 0 {
 		return false
 	}
-	return !slices.ContainsFunc(p.ReadsRelations, func(relation uint32) bool { return t.script.Wrote[relation] || t.sequences.has(relation) })
+	return !slices.ContainsFunc(p.ReadsRelations, func(relation uint32) bool { return t.changes.Wrote[relation] || t.sequences[relation] != nil })
 }

@@ -1,15 +1,12 @@
 package txn
 
 import (
-	"cmp"
 	"context"
 
 	"polyreme/locks"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/txn/script"
 )
 
 const (
@@ -73,6 +70,7 @@ func (c *Client) writeAlone(ctx context.Context, p *Portal) (raftlog.StatementRe
 	for attempt := 1; ; attempt++ {
 		t, answer := c.Begin(Implicit), new(keptAnswer)
 		t.keepsLocks = t.oneSnapshot()
+		t.changes.GuessesRowIDs = p.Plan.NamesCtid && attempt <= retriesMax/2 // A provisional ctid would be of no use to its client.
 		result, later, err := t.write(ctx, p, func() Answer { return answer })
 		if err != nil {
 			c.Rollback()
@@ -100,10 +98,8 @@ func (t *Transaction) write(ctx context.Context, p *Portal, hold func() Answer) 
 	if err := t.confirmBefore(ctx, p.Plan); err != nil {
 		return result, false, err
 	}
-	if err := t.workAhead(ctx, p); err != nil {
-		return result, false, err
-	}
-	waits := hold != nil && !p.long && p.copied.rows == 0
+
+	waits := hold != nil && p.copied.rows == 0
 	if p.Plan.Modify != nil && t.writeWay(p.Plan, waits) == writeStraight {
 		if err := t.takeTwin(ctx, p); err != nil {
 			return result, false, err
@@ -123,19 +119,14 @@ func (t *Transaction) write(ctx context.Context, p *Portal, hold func() Answer) 
 	return result, false, err
 }
 
-// writeNow runs a write in the workspace.
+// writeNow runs a write on this node.
 func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
 	if err := t.confirmBefore(ctx, p.Plan); err != nil { // A held write may have inherited a row meanwhile.
 		return result, err
 	}
-	if err := t.makeRoom(); err != nil {
-		return result, err
-	}
+
 	if s, ok := p.Plan.Raw.Stmt.(*ast.NotifyStmt); ok { // it depends on no data
-		st := t.step(p, script.Rows)
-		st.Notified = append(st.Notified, types.TextValue(s.Channel), types.TextValue(s.Payload))
-		t.script.Push(st)
-		return result, nil
+		return result, t.notify(s.Channel, s.Payload)
 	}
 	if err := t.ByExecutor(ctx, p); err != nil {
 		return result, err
@@ -147,7 +138,7 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 		return result, err
 	}
 	defer t.startIdleTimer()
-	if err := cmp.Or(t.prepareLocks(ctx, p.Plan), t.protectQueries(p.Plan)); err != nil {
+	if err := t.prepareLocks(ctx, p.Plan); err != nil {
 		return result, err
 	}
 	if err := t.stateFor(ctx, p); err != nil {
@@ -159,10 +150,14 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 	if err := t.ByExecutor(ctx, p); err != nil { // It may have become simple in the schema of that state.
 		return result, err
 	}
-	if p.Plan.Modify == nil {
-		return t.runWrite(ctx, p)
-	}
-	if p.Plan.GoesByLocks() && !p.Plan.InsertsValues() && !t.oneSnapshot() {
+	switch {
+	case p.Plan.DoesNothing():
+		return result, nil
+	case p.Plan.Modify == nil && p.Plan.AsStatement():
+		return t.runDefinition(ctx, p)
+	case p.Plan.Modify == nil:
+		return t.runQuery(ctx, p)
+	case p.Plan.GoesByLocks() && !p.Plan.InsertsValues() && !t.oneSnapshot():
 		return t.changeByKey(ctx, p)
 	}
 	return t.runModify(ctx, p)

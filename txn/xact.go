@@ -37,7 +37,7 @@ func (c *Client) Xact() int64 { return c.shownXact.Load() }
 
 // RevealXact gives a transaction that has written its id, before it looks at where that would be shown.
 func (c *Client) RevealXact() error {
-	if c.tx == nil || !c.tx.script.Writes() {
+	if c.tx == nil || !c.tx.changes.Writes() {
 		return nil
 	}
 	_, err := c.assignXact(c.Running())
@@ -64,7 +64,7 @@ func (x queryXact) AssignedID() (int64, error) {
 	switch t := x.tx; {
 	case t == nil:
 		return 0, nil
-	case t.script.Writes() || t.current != nil && t.current.Plan.Effects.Has(effect.Changes):
+	case t.changes.Writes() || t.current != nil && (t.current.plan.AsStatement() || t.current.plan.Effects.Has(effect.Changes)):
 		return x.CurrentID()
 	default:
 		return t.xact, nil
@@ -73,14 +73,4 @@ func (x queryXact) AssignedID() (int64, error) {
 
 func (x queryXact) Status(id int64) (string, error) {
 	return x.node.Xacts.Status(x.Running(), id, x.settings.CommitTimeout)
-}
-
-// writeXact serves what runs again when the transaction is applied, and then
-// sees the entry's id.
-type writeXact struct{ queryXact }
-
-func (x writeXact) AssignedID() (int64, error) { return x.CurrentID() }
-
-func (x writeXact) Status(int64) (string, error) {
-	return "", pgerr.Unsupported("pg_xact_status() in a change of the schema is not supported")
 }

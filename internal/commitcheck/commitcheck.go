@@ -19,6 +19,8 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
+	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
@@ -34,7 +36,7 @@ type Seen struct {
 	tables  []table
 }
 
-// table has the rows of a relation, and the query that has given them.
+// table has the rows of a relation, and a query for the same fields.
 type table struct {
 	*catalog.Relation
 	query string
@@ -51,51 +53,49 @@ type row struct {
 
 // Read takes the rows of a view.
 func Read(v txn.View) (*Seen, error) {
-	s := &Seen{state: v.State, version: v.Version, catalog: v.Catalog}
-	if len(v.Tables) == 0 {
-		return s, nil
-	}
-	state, err := v.Store.Workspace(context.Background(), sqlfsm.WorkspaceConfig{At: &sqlfsm.Reader{Conn: v.Conn, Index: v.State}})
-	if err != nil {
-		return nil, err
-	}
-	defer state.Close()
+	s := &Seen{state: v.State.Index, version: v.Version, catalog: v.Catalog}
 	for _, r := range v.Tables {
-		query, err := queryOf(v.Conn, r)
+		t, err := readTable(v, r)
 		if err != nil {
 			return nil, fmt.Errorf("the session cannot read table %s: %w", r.Name, err)
 		}
-		rows, err := readRows(v.Conn, query)
-		if err != nil {
-			return nil, fmt.Errorf("the session cannot read table %s: %w", r.Name, err)
-		}
-		base, err := committedRows(state.Conn, r)
-		if err != nil {
-			return nil, err
-		}
-		s.tables = append(s.tables, table{r, query, rows, base})
+		s.tables = append(s.tables, t)
 	}
 	return s, nil
 }
 
-// rowNumber is the column in which a table without an integer primary key has its rowids.
-const rowNumber = "rid"
-
-// queryOf returns a query for the rowid, the version and all stored values of each row, those of hidden columns too.
-func queryOf(conn *sqlite.Conn, r *catalog.Relation) (string, error) {
-	layout, err := conn.Layout(r.Physical)
+// readTable takes the rowid, the version and all stored values of each row, those of hidden columns too.
+func readTable(v txn.View, r *catalog.Relation) (t table, err error) {
+	d, err := plan.Describe(v.Catalog, r)
 	if err != nil {
-		return "", err
+		return t, err
 	}
-	columns := []string{"rowid", "0"}
-	for _, name := range layout.Columns {
-		if name == catalog.VersionColumn {
-			columns[1] = name
-		} else if name != rowNumber {
-			columns = append(columns, name)
+	version := "0"
+	if d.Version != descriptor.None {
+		version = catalog.VersionColumn
+	}
+	t.Relation, t.query = r, "SELECT "+strings.Join(append([]string{"rowid", version}, d.Names...), ", ")+" FROM "+r.Physical
+	if t.base, err = committedRows(v.State.Conn, r); err != nil {
+		return t, err
+	}
+	rows, err := d.Open(v.Trees)
+	if err != nil {
+		return t, err
+	}
+	var encoded []byte
+	err = rows.Each(func(id int64, values []types.Value) error {
+		version := types.IntValue(0)
+		if d.Version != descriptor.None {
+			version = values[d.Version]
 		}
-	}
-	return "SELECT " + strings.Join(columns, ", ") + " FROM " + r.Physical, nil
+		encoded = raftlog.AppendValue(encoded[:0], version)
+		for _, value := range values {
+			encoded = raftlog.AppendValue(encoded, value)
+		}
+		t.rows = append(t.rows, row{id: id, version: version.Int64(), values: string(encoded)})
+		return nil
+	})
+	return t, err
 }
 
 // readRows runs a query whose first two columns are the id and the version of a row.

@@ -21,6 +21,9 @@ type Case struct {
 	differs bool // its answer is not Polyreme's
 }
 
+// Want returns the answer of the file.
+func (c *Case) Want() string { return c.want }
+
 // Answer compares an answer with that of the file and tells whether they are equal. With
 // -rewrite it takes its place.
 func (c *Case) Answer(got string) bool {

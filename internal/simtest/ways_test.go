@@ -21,10 +21,10 @@ var writeWays = []struct {
 	inBlock            bool
 }{
 	{name: "straight", write: "UPDATE t SET n = n + 1 WHERE id = 1", explained: "the log"},
-	{name: "executor", write: "UPDATE t SET n = n + 1 WHERE id > 0", explained: "the executor and a workspace, then the log"},
-	{name: "workspace in a block", write: "UPDATE t SET n = n + 1 WHERE id = 1", explained: "a workspace, then the log", inBlock: true},
+	{name: "executor", write: "UPDATE t SET n = n + 1 WHERE id > 0", explained: "the executor and the write buffer, then the log"},
+	{name: "executor in a block", write: "UPDATE t SET n = n + 1 WHERE id = 1", explained: "the write buffer, then the log", inBlock: true},
 	{
-		name: "executor with a trigger", write: "UPDATE t SET n = n + 1 WHERE id = 1", explained: "the executor and a workspace, then the log",
+		name: "executor with a trigger", write: "UPDATE t SET n = n + 1 WHERE id = 1", explained: "the executor and the write buffer, then the log",
 		setUp: "CREATE TRIGGER pass BEFORE UPDATE ON t FOR EACH ROW EXECUTE FUNCTION pass()",
 	},
 }

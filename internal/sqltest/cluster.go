@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -35,6 +36,9 @@ const (
 
 // Cluster is nodes that apply one log.
 type Cluster struct {
+	// BufferSteps is txn.View.Steps of the last transaction that has begun to commit.
+	BufferSteps atomic.Int64
+
 	Nodes []*Node
 
 	t       testing.TB

@@ -15,14 +15,12 @@ const crampedDivisor = 8192
 
 // probes returns what the cluster attaches to the transactions in a database.
 func (c *Cluster) probes(database uint32) (p txn.Probes) {
-	p.Overlooked = func(violation error) {
-		c.t.Errorf("the table writer has passed a row that SQLite refuses: %v", violation)
-	}
 	if c.options.Cramped {
 		p.MemoryDivisor = crampedDivisor
 	}
 	if _, timed := c.t.(*testing.B); !timed && !c.options.Unchecked {
 		p.Inspect = func(v txn.View) txn.Inspection {
+			c.BufferSteps.Store(v.Steps)
 			seen, err := commitcheck.Read(v)
 			return &inspection{cluster: c, database: database, seen: seen, failure: err}
 		}

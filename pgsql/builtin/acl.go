@@ -72,15 +72,20 @@ func makeACLItem(e *Env, a []types.Value) (types.Value, error) {
 
 // changeACL takes the list of a large object, a grantor who is the owner if that is NULL, whether to grant or to revoke, a grantee and acl.Rights.
 func changeACL(_ *Env, a []types.Value) (types.Value, error) {
-	list, item := types.ACLOf(a[0]), acl.Item{Grantor: uint32(a[1].Int64()), Grantee: uint32(a[3].Int64()), Rights: acl.Rights(a[4].Int64())}
+	item := acl.Item{Grantor: uint32(a[1].Int64()), Grantee: uint32(a[3].Int64()), Rights: acl.Rights(a[4].Int64())}
+	return types.ACLValue(ChangeLargeObjectACL(types.ACLOf(a[0]), a[2].Bool(), item)), nil
+}
+
+// ChangeLargeObjectACL grants or revokes an item. Where the list is nil, the grantor is the owner.
+func ChangeLargeObjectACL(list acl.List, grant bool, item acl.Item) acl.List {
 	if list == nil {
 		list = acl.LargeObject.Default(level.V15, item.Grantor)
 	}
-	if a[2].Bool() {
-		return types.ACLValue(list.With(item)), nil
+	if grant {
+		return list.With(item)
 	}
 	list, _ = list.Without(item, item.Grantor, func(role uint32) []uint32 { return []uint32{role} })
-	return types.ACLValue(list), nil
+	return list
 }
 
 // explodeACL gives a row for each privilege.

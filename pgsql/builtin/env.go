@@ -58,6 +58,7 @@ type Env struct {
 	Noting bool
 
 	conn     *sqlite.Conn // once it is registered
+	space    *spill.Space // of an Env without a connection
 	meter    *types.Meter // never nil
 	names    types.Env    // the functions by which types look up names in Catalog, made once
 	seed     [16]byte
@@ -95,11 +96,13 @@ func (e *Env) Reset() {
 	e.SetTypes(*types.DefaultEnv())
 }
 
-// SpillTo is sqlite.Conn.SpillTo for the connection of the Env, if it has one.
+// SpillTo tells where the statements that begin from now on have their temporary files (sqlite.Conn.SpillTo).
 func (e *Env) SpillTo(space *spill.Space) {
-	if e.conn != nil {
-		e.conn.SpillTo(space)
+	if e.conn == nil {
+		e.space = space
+		return
 	}
+	e.conn.SpillTo(space)
 }
 
 // SetTypes replaces the settings for input and output, and keeps the lookup of

@@ -169,3 +169,12 @@ func (s *InvertedSearch) Candidates(e *Env, value types.Value, last int64, read 
 	}
 	return found, err
 }
+
+// AppendTerms appends the keys under which an inverted index has a value of the column with a number, which it has as some type.
+func AppendTerms(terms [][]byte, e *Env, column int, as types.OID, value types.Value) ([][]byte, error) {
+	keys, err := invertedClass(e, as).Keys(value, e.meter)
+	for _, key := range keys {
+		terms = append(terms, storedKey(types.IntValue(int64(column)), key))
+	}
+	return terms, err
+}

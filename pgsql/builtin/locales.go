@@ -162,11 +162,6 @@ func BehindKeysSQL(o types.Order) string { return fmt.Sprintf("pg_behind_keys($1
 // WithoutKeysSQL is the template that gives the array back.
 const WithoutKeysSQL = "pg_without_keys($1)"
 
-// AbbreviationSQL is the template for collate.Collation.AppendAbbreviation of $1. NULL gets the least or the greatest.
-func AbbreviationSQL(c *collate.Collation, nullIsLeast bool) string {
-	return fmt.Sprintf("pg_abbreviation($1,'%s',%t)", c.Name(), nullIsLeast)
-}
-
 func caseSQL(c collate.Casing, to collate.Case, n int) string {
 	return fmt.Sprintf("pg_change_case($%d,'%s',%d)", n, c, to)
 }
@@ -182,6 +177,7 @@ func registerLocales(r *registry) {
 		end := len(a[0].Bytes) - 4
 		return types.BlobValue(a[0].Bytes[binary.BigEndian.Uint32(a[0].Bytes[end:]):end]), nil
 	})
+	// Queries in entries of format 6 sort by this. NULL gets the least or the greatest abbreviation.
 	r.support("pg_abbreviation", false, func(e *Env, a []types.Value) (types.Value, error) {
 		o, err := e.order(a[1].Bytes)
 		switch {

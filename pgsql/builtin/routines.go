@@ -115,7 +115,12 @@ func (s *setEntry) Start(e *Env, args []types.Value) (Rows, error) {
 func (e *Env) Meter() *types.Meter { return e.meter }
 
 // SpillSpace is where the statement that runs has its temporary files.
-func (e *Env) SpillSpace() *spill.Space { return e.conn.SpillSpace() }
+func (e *Env) SpillSpace() *spill.Space {
+	if e.conn == nil {
+		return e.space
+	}
+	return e.conn.SpillSpace()
+}
 
 // Compute has SQLite run a query for one value, on the connection of the Env.
 func (e *Env) Compute(sql string, params []types.Value) (types.Value, error) {

@@ -435,7 +435,7 @@ func (i *Index) HasColumn(num int16) bool {
 	return slices.ContainsFunc(i.Columns, func(c IndexColumn) bool { return c.Num == num })
 }
 
-// GonePhysical is the name of a table that only a workspace has. It keeps rows of another which its snapshot shows, though
+// GonePhysical is the name of a table that only a transaction has. It keeps rows of another which its snapshot shows, though
 // they had to make way for new ones.
 func GonePhysical(table uint32) string { return "gone_" + TablePhysical(table) }
 

@@ -51,10 +51,10 @@ type authority struct {
 var (
 	ownACL       = newTable("polyreme_acl", `object* class* sub* acl`)
 	pgDefaultACL = newTable("pg_default_acl", `oid* defaclrole defaclnamespace defaclobjtype defaclacl`)
-	aclColumns   = map[uint32]string{
-		PgClassOID: "pg_class SET relacl", PgNamespaceOID: "pg_namespace SET nspacl", PgProcOID: "pg_proc SET proacl",
-		PgTypeOID: "pg_type SET typacl", PgLanguageOID: "pg_language SET lanacl",
-		PgForeignDataWrapperOID: "pg_foreign_data_wrapper SET fdwacl", PgForeignServerOID: "pg_foreign_server SET srvacl",
+	aclColumns   = map[uint32]struct{ table, column string }{
+		PgClassOID: {"pg_class", "relacl"}, PgNamespaceOID: {"pg_namespace", "nspacl"}, PgProcOID: {"pg_proc", "proacl"},
+		PgTypeOID: {"pg_type", "typacl"}, PgLanguageOID: {"pg_language", "lanacl"},
+		PgForeignDataWrapperOID: {"pg_foreign_data_wrapper", "fdwacl"}, PgForeignServerOID: {"pg_foreign_server", "srvacl"},
 	}
 )
 
@@ -201,12 +201,14 @@ func (w *rowWriter) authority(e *Edit, c *Catalog) {
 // addGrants shows the changed privileges in PostgreSQL's columns.
 func (e *Edit) addGrants(w *opWriter) {
 	for _, oid := range sortedKeys(e.grants) {
-		w.add("UPDATE pg_attribute SET attacl = NULL WHERE attrelid = ?1 AND attacl NOTNULL", []types.Value{number(oid)})
+		reset := UpdateRows("pg_attribute", []string{"attacl"}, []string{"attrelid"}, null, number(oid))
+		reset.SQL += " AND attacl NOTNULL"
+		w.change(reset)
 		for _, g := range e.grants[oid] {
-			if params := []types.Value{number(oid), types.ACLValue(g.list)}; g.sub == 0 {
-				w.add("UPDATE "+aclColumns[g.class]+" = ?2 WHERE oid = ?1", params)
+			if in, list := aclColumns[g.class], types.ACLValue(g.list); g.sub == 0 {
+				w.change(UpdateRows(in.table, []string{in.column}, []string{"oid"}, list, number(oid)))
 			} else {
-				w.add("UPDATE pg_attribute SET attacl = ?2 WHERE attrelid = ?1 AND attnum = ?3", append(params, number(g.sub)))
+				w.change(UpdateRows("pg_attribute", []string{"attacl"}, []string{"attrelid", "attnum"}, list, number(oid), number(g.sub)))
 			}
 		}
 	}

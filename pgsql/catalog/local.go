@@ -225,6 +225,39 @@ func (e *Edit) nextLocal(schema *Schema) *Local {
 	return next
 }
 
+// Rebased returns the relations of onto, with the changes that l has made to those of from. It returns nil if both have changed one relation.
+func (l *Local) Rebased(from, onto *Local) *Local {
+	needs, disjoint := needList{needs: slices.Concat(l.needs, onto.needs)}, true
+	next := &Local{
+		schema: l.schema, followed: l.followed, needs: needs.sorted(),
+		relations: bothChanges(from.relations, l.relations, onto.relations, &disjoint),
+		comments:  bothChanges(from.comments, l.comments, onto.comments, &disjoint),
+		grants:    bothChanges(from.grants, l.grants, onto.grants, &disjoint),
+	}
+	if !disjoint {
+		return nil
+	}
+	return next
+}
+
+// bothChanges returns a map with the changes that two others have made to a base. It clears disjoint if both have changed one element.
+func bothChanges[V any](base, a, b map[uint32]V, disjoint *bool) map[uint32]V {
+	merged := maps.Clone(b)
+	for _, side := range [...]map[uint32]V{base, a} {
+		for oid := range side { // in any order: each for itself
+			value, stays := a[oid]
+			if reflect.DeepEqual(value, base[oid]) {
+				continue
+			}
+			*disjoint = *disjoint && reflect.DeepEqual(b[oid], base[oid])
+			if delete(merged, oid); stays {
+				merged[oid] = value
+			}
+		}
+	}
+	return merged
+}
+
 // updated returns a map of lists with some of them replaced. It has no empty one.
 func updated[V any](lists, by map[uint32][]V) map[uint32][]V {
 	next := map[uint32][]V{}
@@ -270,7 +303,6 @@ func (e *Edit) Replicate(l *Local, all bool) (copies []*Relation) {
 }
 
 // LocalOperations returns the statements after which system catalogs that show the catalog's local relations show some others.
-// The states of new sequences are left at their start.
 func (c *Catalog) LocalOperations(to *Local) []Op {
 	e, next := c.Edit(), c.With(to)
 	for _, l := range [...]*Local{c.local, to} {
@@ -288,9 +320,7 @@ func (c *Catalog) LocalOperations(to *Local) []Op {
 		}
 		for _, r := range l.Relations() {
 			if was, is := c.local.Relation(r.OID), to.Relation(r.OID); was != is {
-				if e.relations[r.OID] = is; was == nil && is.Sequence != nil {
-					e.RestartSequence(r.OID, is.Sequence.Start, false)
-				}
+				e.relations[r.OID] = is
 			}
 		}
 	}

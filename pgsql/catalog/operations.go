@@ -17,10 +17,9 @@ const (
 	setRelationVersionSQL = `INSERT INTO polyreme_relation_version (relation, version)` +
 		` SELECT ?1, version FROM polyreme_relation_version WHERE relation = 0` +
 		` ON CONFLICT (relation) DO UPDATE SET version = excluded.version`
-	setNextOIDSQL    = `UPDATE polyreme_catalog SET next_oid = ?1`
-	dropStatisticSQL = `DELETE FROM pg_statistic WHERE starelid = ?1 AND staattnum = ?2`
-	dropSequenceSQL  = `DELETE FROM polyreme_sequence WHERE oid = ?1`
-	setSequenceSQL   = `INSERT INTO polyreme_sequence (oid, last_value, is_called) VALUES (?1, ?2, ?3)` +
+	setNextOIDSQL   = `UPDATE polyreme_catalog SET next_oid = ?1`
+	dropSequenceSQL = `DELETE FROM polyreme_sequence WHERE oid = ?1`
+	setSequenceSQL  = `INSERT INTO polyreme_sequence (oid, last_value, is_called) VALUES (?1, ?2, ?3)` +
 		` ON CONFLICT (oid) DO UPDATE SET last_value = excluded.last_value, is_called = excluded.is_called`
 )
 
@@ -46,10 +45,14 @@ func (e *Edit) rowOperations() *opWriter {
 	slices.SortStableFunc(after, byTable)
 	var w opWriter
 	index := make(map[string]int, len(before))
-	for i := range before {
-		index[before[i].identity()] = i
-	}
 	kept := make([]bool, len(before))
+	for i := range before {
+		id := before[i].identity()
+		if twin, twice := index[id]; twice { // Of a fact that is there twice, the last stands for both.
+			kept[twin] = true
+		}
+		index[id] = i
+	}
 	var inserts, updates []row
 	var old []row
 	for _, r := range after {
@@ -64,15 +67,15 @@ func (e *Edit) rowOperations() *opWriter {
 		}
 	}
 	for i, r := range before {
-		if i == index[r.identity()] && !kept[i] { // Of a fact that is there twice, the last stands for both.
-			w.add(r.table.deleteSQL(), r.key())
+		if !kept[i] {
+			w.change(DeleteRows(r.table.name, r.table.named(r.table.key), r.key()...))
 			e.noteRewrite(&r, nil)
 		}
 	}
 	for _, late := range [...]bool{false, true} {
 		for i, r := range updates {
 			if changed := r.changed(&old[i]); len(changed) > 0 && e.takesName(&r) == late {
-				w.add(r.table.updateSQL(changed), append(r.pick(changed), r.key()...))
+				w.change(UpdateRows(r.table.name, r.table.named(changed), r.table.named(r.table.key), append(r.pick(changed), r.key()...)...))
 				e.noteRewrite(&r, changed)
 				e.noteNeeds(&r, changed)
 				e.noteName(&r, &old[i])
@@ -83,7 +86,7 @@ func (e *Edit) rowOperations() *opWriter {
 	for _, r := range inserts {
 		if id := r.identity(); !seen[id] {
 			seen[id] = true
-			w.add(r.table.insertSQL(), r.values)
+			w.change(InsertRow(r.table.name, r.table.columns, r.values...))
 			e.noteNeeds(&r, nil)
 			e.noteName(&r, nil)
 		}
@@ -95,16 +98,6 @@ func (e *Edit) rowOperations() *opWriter {
 
 func byTable(a, b row) int { return cmp.Compare(a.table.name, b.table.name) }
 
-// SequenceOperations returns the statements that give a state which lacks a sequence what nextval asks about it.
-func SequenceOperations(r *Relation) []Op {
-	var rows rowWriter
-	var w opWriter
-	rows.sequence(r)
-	w.add(pgSequence.insertSQL(), rows.rows[0].values)
-	w.add(setSequenceSQL, []types.Value{number(r.OID), number(r.Sequence.Start), flag(false)})
-	return w.ops
-}
-
 // dropStatistics forgets the values of columns that are gone, or of another type, and of the expressions of indexes that are gone.
 func (e *Edit) dropStatistics(w *opWriter) {
 	for _, oid := range sortedKeys(e.relations) {
@@ -114,14 +107,14 @@ func (e *Edit) dropStatistics(w *opWriter) {
 		}
 		for _, c := range was.LiveColumns() {
 			if now := is.ColumnByNum(c.Num); now == nil || now.Dropped || now.Type != c.Type || now.Collation != c.Collation {
-				w.add(dropStatisticSQL, []types.Value{number(oid), number(c.Num)})
+				w.change(DropStatistic(oid, c.Num))
 			}
 		}
 		for _, i := range was.Indexes {
 			stays := slices.ContainsFunc(is.Indexes, func(now *Index) bool { return now.OID == i.OID })
 			for n, key := range i.Columns {
 				if !stays && key.Num == 0 {
-					w.add(dropStatisticSQL, []types.Value{number(i.OID), number(n + 1)})
+					w.change(DropStatistic(i.OID, int16(n+1)))
 				}
 			}
 		}
@@ -235,13 +228,23 @@ func (r *row) changed(old *row) []int {
 type opWriter struct{ ops []Op }
 
 func (w *opWriter) add(sql string, params []types.Value) {
-	if n := len(w.ops); n > 0 && w.ops[n-1].SQL == sql {
-		op := &w.ops[n-1]
-		op.Params = append(op.Params, params...)
-		op.Sets++
+	w.change(Op{SQL: sql, Params: params, Sets: 1})
+}
+
+func (w *opWriter) change(op Op) {
+	if n := len(w.ops); n > 0 && w.ops[n-1].SQL == op.SQL {
+		last := &w.ops[n-1]
+		last.Params = append(last.Params, op.Params...)
+		last.Sets++
 		return
 	}
-	w.ops = append(w.ops, Op{SQL: sql, Params: slices.Clone(params), Sets: 1})
+	op.Params = slices.Clone(op.Params)
+	w.ops = append(w.ops, op)
+}
+
+// DropStatistic returns the Op that forgets the values of a column.
+func DropStatistic(relation uint32, column int16) Op {
+	return DeleteRows("pg_statistic", []string{"starelid", "staattnum"}, number(relation), number(column))
 }
 
 func oidText(oid uint32) string { return strconv.FormatUint(uint64(oid), 10) }

@@ -31,8 +31,10 @@ func (c *Catalog) StatisticsOf(table uint32) []*Entity {
 	return slices.DeleteFunc(c.Entities(PgStatisticExtOID), func(x *Entity) bool { return x.Statistics().Table != table })
 }
 
-// DropGatheredSQL are the statements that delete what ANALYZE has gathered for the statistics object ?1.
-var DropGatheredSQL = []string{"DELETE FROM pg_statistic_ext_data WHERE stxoid = ?1", "DELETE FROM pg_statistic WHERE starelid = ?1"}
+// DropGathered returns the operations that delete what ANALYZE has gathered for a statistics object.
+func DropGathered(object uint32) []Op {
+	return []Op{DeleteRows("pg_statistic_ext_data", []string{"stxoid"}, number(object)), DeleteRows("pg_statistic", []string{"starelid"}, number(object))}
+}
 
 // dropGathered forgets what was gathered for statistics objects that are gone, or that may read a column whose type changes.
 func (e *Edit) dropGathered(w *opWriter) {
@@ -44,9 +46,7 @@ func (e *Edit) dropGathered(w *opWriter) {
 		}
 		now, changed := e.entities[x.OID]
 		if changed && now == nil || e.relations[def.Table] != nil && slices.ContainsFunc(e.base.RelationByOID(def.Table).Columns, retyped) {
-			for _, sql := range DropGatheredSQL {
-				w.add(sql, []types.Value{number(x.OID)})
-			}
+			w.ops = append(w.ops, DropGathered(x.OID)...)
 		}
 	}
 }

@@ -98,65 +98,15 @@ func (r *row) identity() string {
 }
 
 // insertSQL returns the statement that inserts a row.
-func (t *table) insertSQL() string {
-	b := append(make([]byte, 0, 512), `INSERT INTO "`...)
-	b = append(b, t.name...)
-	b = append(b, `" (`...)
-	for i, column := range t.columns {
-		b = appendSeparated(b, i, ", ")
-		b = append(b, '"')
-		b = append(b, column...)
-		b = append(b, '"')
-	}
-	b = append(b, ") VALUES ("...)
-	for i := range t.columns {
-		b = appendSeparated(b, i, ", ")
-		b = appendParam(b, i+1)
-	}
-	return string(append(b, ')'))
-}
+func (t *table) insertSQL() string { return InsertRow(t.name, t.columns).SQL }
 
-// deleteSQL returns the statement that deletes the row with the given key.
-func (t *table) deleteSQL() string {
-	b := append(make([]byte, 0, 128), `DELETE FROM "`...)
-	b = append(b, t.name...)
-	b = append(b, `" WHERE `...)
-	return string(t.appendKey(b, 1))
-}
-
-// updateSQL returns the statement that sets the columns with the given places;
-// the key's parameters follow theirs.
-func (t *table) updateSQL(changed []int) string {
-	b := append(make([]byte, 0, 128), `UPDATE "`...)
-	b = append(b, t.name...)
-	b = append(b, `" SET `...)
-	for i, place := range changed {
-		b = appendSeparated(b, i, ", ")
-		b = append(b, '"')
-		b = append(b, t.columns[place]...)
-		b = append(b, `" = `...)
-		b = appendParam(b, i+1)
+// named returns the columns with some places.
+func (t *table) named(places []int) []string {
+	names := make([]string, len(places))
+	for i, place := range places {
+		names[i] = t.columns[place]
 	}
-	b = append(b, " WHERE "...)
-	return string(t.appendKey(b, len(changed)+1))
-}
-
-// searchedMax is how many columns of a key SQLite may search by: of pg_depend those of
-// the object that depends. A schema has as many that refer to it as it has relations.
-const searchedMax = 3
-
-func (t *table) appendKey(b []byte, param int) []byte {
-	for i, place := range t.key {
-		b = appendSeparated(b, i, " AND ")
-		if i >= searchedMax {
-			b = append(b, '+') // no index
-		}
-		b = append(b, '"')
-		b = append(b, t.columns[place]...)
-		b = append(b, `" = `...)
-		b = appendParam(b, param+i)
-	}
-	return b
+	return names
 }
 
 func appendSeparated(b []byte, i int, separator string) []byte {

@@ -14,7 +14,7 @@ import (
 // must be no other. The entries must be in order, and those of a unique index must differ.
 func (t *Table) Check(trees storage.Snapshot, env *builtin.Env) error {
 	for _, ix := range t.Indexes {
-		if ix.Tree == t.Tree {
+		if ix.Tree == t.Tree || ix.Tree.Inverted {
 			continue
 		}
 		if err := t.checkIndex(trees, env, ix); err != nil {
@@ -66,39 +66,12 @@ func (ix *Index) checkOrder(entries storage.Cursor) (count int64, err error) {
 
 // findEntries seeks the entry of each row that belongs in an index, and counts these rows.
 func (t *Table) findEntries(trees storage.Snapshot, env *builtin.Env, ix *Index, entries storage.Cursor) (count int64, err error) {
-	rows, err := trees.Open(t.Tree, storage.Sequential)
-	if err != nil {
-		return 0, err
-	}
-	fields, err := rows.Select(slices.DeleteFunc(t.Select(), func(c storage.Column) bool { return !slices.Contains(ix.Reads, c.Slot) }))
-	if err != nil {
-		return 0, err
-	}
-	row := make([]types.Value, len(t.Fields))
-	var key []types.Value
-	more, err := rows.Seek(nil, false, false)
-	for ; more; more, err = rows.Step(false) {
-		if err := fields.Read(row); err != nil {
-			return 0, err
-		}
-		if key, err = ix.AppendKey(key[:0], env, row); err != nil {
-			return 0, fmt.Errorf("the key of row %d: %w", rows.RowID(), err)
-		} else if len(key) == 0 {
-			continue
-		}
-		if there, err := SeekEqual(entries, append(key, types.IntValue(rows.RowID()))); !there {
-			return 0, cmp.Or(err, fmt.Errorf("row %d has no entry", rows.RowID()))
+	err = ix.EachKey(trees, env, func(rowid int64, key, _ []types.Value) error {
+		if there, err := storage.Find(entries, append(key, types.IntValue(rowid))); !there {
+			return cmp.Or(err, fmt.Errorf("row %d has no entry", rowid))
 		}
 		count++
-	}
+		return nil
+	})
 	return count, err
-}
-
-// SeekEqual moves a cursor to the first entry that begins with a key, and reports whether there is one.
-func SeekEqual(c storage.Cursor, key []types.Value) (bool, error) {
-	if found, err := c.Seek(key, false, false); !found {
-		return false, err
-	}
-	order, err := c.Compare(key)
-	return order == 0 && err == nil, err
 }

@@ -2,14 +2,16 @@ package descriptor
 
 import (
 	"cmp"
+	"slices"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 )
 
-// Index describes a b-tree of a table, or the primary key that is its rowid.
+// Index describes an index of a table, or the primary key that is its rowid.
 type Index struct {
 	Definition *catalog.Index
 	// Tree is that of the table for a primary key that is the rowid.
@@ -19,6 +21,10 @@ type Index struct {
 	// Reads are the fields that decide about the key of a row, and about whether the index has that row.
 	Reads []int
 
+	// Conflicts takes the keys of two rows under an EXCLUDE constraint, which are equal in its columns with =. It is nil if there are
+	// no other columns.
+	Conflicts builtin.Formula
+
 	parts     []keyPart
 	predicate *source // It is nil unless the index is partial.
 }
@@ -27,6 +33,7 @@ type Index struct {
 type source struct {
 	formula builtin.Formula
 	field   int
+	reads   []int // These are the fields of the formula.
 }
 
 func (s *source) of(env *builtin.Env, row []types.Value) (types.Value, error) {
@@ -50,11 +57,11 @@ type Compiler func(expression string) (formula builtin.Formula, reads []int)
 // IsRowID tells whether an index stands for the rowid of its table, and so has no tree of its own.
 func IsRowID(i *catalog.Index) bool { return i.Primary && i.Physical == "" }
 
-// IsOrdered tells whether AddIndex can describe an index.
+// IsOrdered tells whether an index has one entry for each of its rows, in the order of their keys.
 func IsOrdered(i *catalog.Index) bool { return IsRowID(i) || i.Physical != "" && !i.Inverted }
 
 // AddIndex describes one more index of the table.
-func (t *Table) AddIndex(cat *catalog.Catalog, def *catalog.Index, compile Compiler) {
+func (t *Table) AddIndex(cat *catalog.Catalog, def *catalog.Index, compile Compiler) *Index {
 	ix := &Index{Definition: def, Tree: IndexTree(cat, t.Relation, def)}
 	inField := func(name string) source {
 		ix.Reads = append(ix.Reads, t.field(name))
@@ -66,11 +73,11 @@ func (t *Table) AddIndex(cat *catalog.Catalog, def *catalog.Index, compile Compi
 		}
 		formula, reads := compile(expression)
 		ix.Reads = append(ix.Reads, reads...)
-		return source{formula: formula}
+		return source{formula: formula, reads: reads}
 	}
 	var whole []int
 	for i, n := range def.StoredOrder() {
-		part := keyPart{order: ix.Tree.Keys[i], exact: cat.ExactCollation(def, n) != ""}
+		part := keyPart{order: ix.Tree.Keys[i], exact: !def.Inverted && cat.ExactCollation(def, n) != ""}
 		if column := def.Columns[n]; column.Num != 0 {
 			part.source = inField(t.Relation.ColumnByNum(column.Num).Physical)
 		} else {
@@ -86,9 +93,12 @@ func (t *Table) AddIndex(cat *catalog.Catalog, def *catalog.Index, compile Compi
 	}
 	if IsRowID(def) {
 		ix.Tree = t.Tree
+	} else if def.Inverted {
+		ix.Tree = PostingsTree(t.Relation, def)
 	}
 	ix.Search = Search{Table: t, Paths: []Path{{ix.Tree, whole}}}
 	t.Indexes = append(t.Indexes, ix)
+	return ix
 }
 
 // nullMarker stands for NULL under NULLS NOT DISTINCT. It has another storage class than all values of its key.
@@ -101,7 +111,7 @@ func nullMarker(of types.OID, exact bool) types.Value {
 
 // IndexTree returns the order of an index.
 func IndexTree(cat *catalog.Catalog, table *catalog.Relation, def *catalog.Index) *storage.Tree {
-	tree := &storage.Tree{Name: def.Physical, Partial: def.Where != ""}
+	tree := &storage.Tree{Name: def.Physical, Partial: def.Where != "", Table: table.Physical}
 	for _, n := range def.StoredOrder() {
 		column, collation := def.Columns[n], ""
 		if !table.System {
@@ -153,4 +163,56 @@ func (ix *Index) Compare(a, b []types.Value) int {
 		}
 	}
 	return 0
+}
+
+// Evaluates tells whether an index has an expression or a predicate that is computed with its keys, and so may fail for a row.
+func Evaluates(i *catalog.Index) bool {
+	return i.Physical != "" && !i.Computed && (i.Where != "" || i.HasColumn(0))
+}
+
+// Select returns the columns by which a cursor reads the fields Reads into a row.
+func (ix *Index) Select() []storage.Column {
+	return slices.DeleteFunc(ix.Search.Table.Select(), func(c storage.Column) bool { return !slices.Contains(ix.Reads, c.Slot) })
+}
+
+// EachKey gives take the key of each row that the index should have, in the order of the table. row has only the fields Reads.
+func (ix *Index) EachKey(trees storage.Snapshot, env *builtin.Env, take func(rowid int64, key, row []types.Value) error) error {
+	const rowWork = 100
+	table := ix.Search.Table
+	rows, err := storage.OpenRows(trees, table.Tree, ix.Select(), len(table.Fields))
+	if err != nil {
+		return err
+	}
+	var key []types.Value
+	return rows.Each(func(rowid int64, row []types.Value) error {
+		if err := env.Meter().Charge(rowWork); err != nil {
+			return err
+		}
+		if key, err = ix.AppendKey(key[:0], env, row); err != nil || len(key) == 0 {
+			return err
+		}
+		return take(rowid, key, row)
+	})
+}
+
+// The index of a small table is built in one entry of the log, while all writes wait. So its keys must not be very much larger than
+// the table. A key that is only as long as what it is made of needs no limit: its table is large, and it is built ahead.
+const (
+	longKeyBytes = 256 << 10 // more than PostgreSQL takes, however well it compresses a key
+	keyGrowthMax = 16        // how many times as long as its columns a long key may be
+)
+
+// CheckGrowth refuses a new B-tree whose expressions make long keys of short values, as repeat(s, 1000000) does.
+func (ix *Index) CheckGrowth(key, row []types.Value) error {
+	for i := range ix.parts {
+		part, sources := &ix.parts[i], 0
+		for _, field := range part.reads {
+			sources += len(row[field].Bytes)
+		}
+		if part.formula != nil && ix.Definition.Method == "btree" && len(key[i].Bytes) > max(longKeyBytes, keyGrowthMax*sources) {
+			return pgerr.New(pgerr.ProgramLimitExceeded, "an expression of index \"%s\" makes a key of more than %d kB from much shorter values", ix.Definition.Name, longKeyBytes>>10).
+				WithHint("Index a hash of the expression, such as its md5().")
+		}
+	}
+	return nil
 }

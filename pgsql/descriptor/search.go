@@ -60,16 +60,22 @@ func NewForeignKey(cat *catalog.Catalog, oid uint32) *ForeignKey {
 		}
 		terms[i] = Term{order: orderNamed(collation), exact: match.Exact(i), period: k.Period && i == len(terms)-1}
 	}
-	f := &ForeignKey{Constraint: k, Children: newSearch(cat, child, k.Columns, terms), Referenced: []*catalog.Relation{named}}
-	if named.Key != nil {
-		f.Referenced = cat.Family(named)
+	f := &ForeignKey{Constraint: k, Children: newSearch(cat, child, k.Columns, terms)}
+	f.Within(cat, named)
+	return f
+}
+
+// Within makes the rows of a table the only parents. That is the table which the constraint names, or one of its partitions.
+func (f *ForeignKey) Within(cat *catalog.Catalog, part *catalog.Relation) {
+	k := f.Constraint
+	if f.Referenced, f.Parents = []*catalog.Relation{part}, nil; part.Key != nil {
+		f.Referenced = cat.Family(part)
 	}
 	for _, table := range f.Referenced {
 		if table.Key == nil {
-			f.Parents = append(f.Parents, newSearch(cat, table, table.Renumber(named, k.RefColumns), terms))
+			f.Parents = append(f.Parents, newSearch(cat, table, table.Renumber(cat.RelationByOID(k.RefRelation), k.RefColumns), f.Children.Terms))
 		}
 	}
-	return f
 }
 
 // newSearch makes the search that applies some terms to the columns of a table.
@@ -161,5 +167,14 @@ func (s *Search) Matches(values, key []types.Value) bool {
 		return false
 	}
 	last := len(key) - 1
-	return !s.Terms[last].period || len(types.ParseRanges(values[last].Bytes).Intersect(types.ParseRanges(key[last].Bytes))) > 0
+	return !s.Terms[last].period || values[last].Identical(key[last]) || len(types.ParseRanges(values[last].Bytes).Intersect(types.ParseRanges(key[last].Bytes))) > 0
+}
+
+// Select returns the columns of the terms, in their order.
+func (s *Search) Select() []storage.Column {
+	columns := make([]storage.Column, len(s.Terms))
+	for i, t := range s.Terms {
+		columns[i] = storage.Column{Name: t.Column.Physical, Slot: i}
+	}
+	return columns
 }

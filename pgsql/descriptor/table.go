@@ -10,6 +10,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec/storage"
+	"polyreme/pgsql/types"
 )
 
 // None stands for a field that a table lacks.
@@ -21,6 +22,8 @@ type Table struct {
 	Tree     *storage.Tree
 	// Fields are the columns that are not dropped, then the hidden columns of computed indexes, and last the version.
 	Fields []Field
+	// Names are those of the fields, and Hashed those by which the log knows an old row: all but the rowid.
+	Names, Hashed []string
 	// Columns is how many of the fields are columns of the user.
 	Columns int
 	// RowID is the field that is the rowid. It is None in a table that numbers its rows.
@@ -55,17 +58,20 @@ func NewTable(r *catalog.Relation) *Table {
 		t.Version = len(t.Fields)
 		t.Fields = append(t.Fields, Field{Name: catalog.VersionColumn})
 	}
+	for _, f := range t.Fields {
+		t.Names = append(t.Names, f.Name)
+	}
+	t.Hashed = AppendOthers(nil, t, t.Names)
 	return t
 }
 
-// Select returns the columns by which a cursor reads a whole row.
-func (t *Table) Select() []storage.Column {
-	columns := make([]storage.Column, len(t.Fields))
-	for i, f := range t.Fields {
-		columns[i] = storage.Column{Name: f.Name, Slot: i}
-	}
-	return columns
+// Open returns a reader of whole rows.
+func (t *Table) Open(trees storage.Snapshot) (*storage.Rows, error) {
+	return storage.OpenRows(trees, t.Tree, t.Select(), len(t.Fields))
 }
+
+// Select returns the columns by which a cursor reads a whole row.
+func (t *Table) Select() []storage.Column { return storage.Named(t.Names...) }
 
 // AppendOthers appends what a row, or a list of its fields, has besides its rowid.
 func AppendOthers[T any](dst []T, t *Table, fields []T) []T {
@@ -87,4 +93,14 @@ func refers(r *catalog.Relation, column int16) bool {
 	return slices.ContainsFunc(r.Constraints, func(k *catalog.Constraint) bool {
 		return k.Kind == catalog.ForeignKey && slices.Contains(k.Columns, column)
 	})
+}
+
+// RecordBytes is about what some fields take in a tree.
+func RecordBytes(fields []types.Value) int64 {
+	const cellBytes, fieldBytes = 6, 4
+	bytes := cellBytes + fieldBytes*len(fields)
+	for i := range fields {
+		bytes += len(fields[i].Bytes)
+	}
+	return int64(bytes)
 }

@@ -157,6 +157,9 @@ func (it *bitmapHeapScan) searchInverted(search *InvertedSearch, s *bitmapSearch
 	found, err := search.Candidates(it.r.Env, *search.Value(&it.r.Frame), last, func(from, to []byte, take func(inverted.Posting) bool) {
 		var row [3]types.Value
 		index := s.entries.cursor
+		if !it.readPending(index, from, to, take) {
+			return
+		}
 		for more := moved(index.Seek([]types.Value{types.BlobValue(from)}, false, false)); more; more = moved(index.Step(false)) {
 			it.r.Charge(10 * rowWork)
 			expr.Check(s.postings.Read(row[:]))
@@ -169,4 +172,29 @@ func (it *bitmapHeapScan) searchInverted(search *InvertedSearch, s *bitmapSearch
 	if it.rows.listed = append(it.rows.listed, found.Rows...); !found.From.IsNull() {
 		it.rows.addFrom(found.From.Int64())
 	}
+}
+
+// readPending gives take the postings that the rows of the transaction have from one term to another, and reports whether take wants more.
+// The stored postings of such a row may still name it, which the filter finds out.
+func (it *bitmapHeapScan) readPending(index storage.Cursor, from, to []byte, take func(inverted.Posting) bool) bool {
+	pending, ok := index.(storage.Pending)
+	if !ok {
+		return true
+	}
+	var posting []byte
+	for _, terms := range pending.Terms() {
+		terms.Until([]types.Value{types.BlobValue(to)})
+		for more := moved(terms.Seek([]types.Value{types.BlobValue(from)}, false, false)); more; {
+			var rows inverted.Bitmap
+			block := terms.RowID() >> inverted.BlockBits
+			for ; more && terms.RowID()>>inverted.BlockBits == block; more = moved(terms.Step(false)) {
+				it.r.Charge(rowWork)
+				rows.Add(terms.RowID())
+			}
+			if posting = rows.AppendPosting(posting[:0]); !take(inverted.Posting{Block: block, Rows: posting}) {
+				return false
+			}
+		}
+	}
+	return true
 }

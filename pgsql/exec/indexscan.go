@@ -84,5 +84,6 @@ func (it *indexScan) fetch() {
 func (r *Run) fetchRow(table storage.Cursor, rowid int64, key *[1]types.Value) bool {
 	r.Charge(5 * rowWork)
 	key[0] = types.IntValue(rowid)
+	table.Until(key[:])
 	return moved(table.Seek(key[:], false, false)) && table.RowID() == rowid
 }

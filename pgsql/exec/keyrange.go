@@ -65,14 +65,14 @@ type rangeCursor struct {
 	r      *Run
 	cursor storage.Cursor
 
-	lists     [][]types.Value // for each of Equal its values, in the order of the scan
-	chosen    []int           // which of each list are being searched for
-	intervals []interval      // within each combination
-	at        int             // which of these is being read
-	key       []types.Value   // at which that interval ends
-	within    bool            // the cursor is in the interval
-	over      bool
-	bounds    []types.Value
+	lists      [][]types.Value // for each of Equal its values, in the order of the scan
+	chosen     []int           // which of each list are being searched for
+	intervals  []interval      // within each combination
+	at         int             // which of these is being read
+	first, key []types.Value   // where the search of an interval has begun, and where it ends
+	within     bool            // the cursor is in the interval
+	over       bool
+	bounds     []types.Value
 }
 
 var nullKey = []types.Value{{}}
@@ -164,8 +164,9 @@ func (c *rangeCursor) next() bool {
 			if c.r.Charge(10 * rowWork); c.Counters != nil {
 				c.r.counters(c.Counters).Searches++
 			}
-			found = moved(c.cursor.Seek(c.keyAt(current.from), current.from.exclusive, c.Backward))
-			c.keyAt(current.to)
+			c.first, c.key = c.appendKey(c.first[:0], current.from), c.appendKey(c.key[:0], current.to)
+			c.cursor.Until(c.key)
+			found = moved(c.cursor.Seek(c.first, current.from.exclusive, c.Backward))
 		} else if !c.Unique {
 			found = moved(c.cursor.Step(c.Backward))
 		}
@@ -179,14 +180,12 @@ func (c *rangeCursor) next() bool {
 	return false
 }
 
-// keyAt sets c.key to the key of an edge, and returns that.
-func (c *rangeCursor) keyAt(e edge) []types.Value {
-	c.key = c.key[:0]
+// appendKey appends the key of an edge.
+func (c *rangeCursor) appendKey(key []types.Value, e edge) []types.Value {
 	for n, list := range c.lists {
-		c.key = append(c.key, list[c.chosen[n]])
+		key = append(key, list[c.chosen[n]])
 	}
-	c.key = append(c.key, e.values...)
-	return c.key
+	return append(key, e.values...)
 }
 
 // before tells whether the entry has not passed the end of its interval.

@@ -10,10 +10,8 @@ type Materialize struct {
 	Input      Node
 	Slots      []expr.Slot
 	Dependence Dependence
-	// Eager has all rows read before the first is given: they must not show what later steps of the query write.
-	// First is its number in Plan.First then.
+	// Eager has all rows read before the first is given.
 	Eager bool
-	First int
 	// Counters is nil unless the size of the rows is measured.
 	Counters *Counters
 }
@@ -109,6 +107,5 @@ func (it *materialize) rewind() {
 	}
 	if it.Eager {
 		it.rows.readAll()
-		it.rows.r.read = append(it.rows.r.read, it.First)
 	}
 }

@@ -90,6 +90,7 @@ func (it *nearestScan) begin() {
 	if value := *it.Value(&it.r.Frame); !value.IsNull() {
 		it.bound = it.Class.Bound(value, nearest.Search{Options: it.Options, Filtered: it.Filtered, Setting: it.setting})
 	}
+	it.rankPending()
 	it.selectCandidates()
 }
 
@@ -113,7 +114,7 @@ func (it *nearestScan) rankBatch() bool {
 			it.batch = append(it.batch, it.ranked.Pop())
 		} else if len(it.candidates) == 0 {
 			break
-		} else if row := it.candidates.Pop(); it.r.fetchRow(it.table, row.RowID, &it.rowid) {
+		} else if row := it.candidates.Pop(); !it.isPending(row.RowID) && it.r.fetchRow(it.table, row.RowID, &it.rowid) {
 			it.rank(row.RowID)
 		}
 	}
@@ -161,6 +162,30 @@ func (it *nearestScan) selectCandidates() {
 func (it *nearestScan) rankUnfilled(from int64) {
 	it.rowid[0] = types.IntValue(from)
 	for more := moved(it.table.Seek(it.rowid[:], false, false)); more; more = moved(it.table.Step(false)) {
-		it.rank(it.table.RowID())
+		if !it.isPending(it.table.RowID()) {
+			it.rank(it.table.RowID())
+		}
 	}
+}
+
+// rankPending ranks the rows that the transaction has written, which have no codes yet.
+func (it *nearestScan) rankPending() {
+	pending, ok := it.index.(storage.Pending)
+	if !ok {
+		return
+	}
+	lists := pending.Terms()
+	for n, rows := range lists {
+		for more := moved(rows.Seek(nil, false, false)); more; more = moved(rows.Step(false)) {
+			if (n == len(lists)-1 || !it.isPending(rows.RowID())) && it.r.fetchRow(it.table, rows.RowID(), &it.rowid) {
+				it.rank(rows.RowID())
+			}
+		}
+	}
+}
+
+// isPending tells whether the transaction has changed a row, so that its stored code does not count.
+func (it *nearestScan) isPending(rowid int64) bool {
+	pending, ok := it.index.(storage.Pending)
+	return ok && moved(pending.Hides(rowid))
 }

@@ -18,16 +18,8 @@ type Plan struct {
 	SubPlans []SubPlan   // by the numbers that expr.Query gives
 	Layout   expr.Layout
 
-	// Tables are those that the plan may read at any time. First are those that it reads only for an eager Materialize, by the
-	// number of that. AnyTable tells that it calls a STABLE function, which may read all.
-	Tables   []uint32
-	First    [][]uint32
-	AnyTable bool
-}
-
-// AllTables returns the tables that the plan scans.
-func (p *Plan) AllTables() []uint32 {
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Tables, slices.Concat(p.First...)))))
+	// Tables are those that the plan scans, in order.
+	Tables []uint32
 }
 
 // Host is what a run needs of its transaction. Without a Locker nothing is locked, and without a Writer nothing is written.
@@ -72,7 +64,6 @@ type Run struct {
 	subplans []func() *types.Value // each is opened when it is first needed
 	shared   map[expr.Slot]*sharedRows
 	writes   []*sharedRows // the queries of WITH that write, in their order
-	read     []int         // the numbers among Plan.First that are done
 	stores   []interface{ Close() }
 	record   []byte // memory in which operators make records
 
@@ -85,6 +76,7 @@ type Run struct {
 func (p *Plan) Start(snapshot storage.Snapshot, env *builtin.Env, params []types.Value) *Run {
 	r := &Run{plan: p, snapshot: snapshot}
 	r.Init(p.Layout, env, params)
+	r.Catalogs.Snapshot = snapshot
 	if p.SubPlans != nil {
 		r.subplans, r.Subquery = make([]func() *types.Value, len(p.SubPlans)), r.runSubPlan
 	}
@@ -96,7 +88,7 @@ func (r *Run) Restart(params []types.Value) {
 	r.Close()
 	r.Forget(params)
 	clear(r.subplans)
-	r.root, r.over, r.shared, r.writes, r.read, r.tables = nil, false, nil, nil, nil, nil
+	r.root, r.over, r.shared, r.writes, r.tables = nil, false, nil, nil, nil
 }
 
 // Next moves to the next row of the result, and reports whether there is one. There is none after an error.
@@ -121,19 +113,6 @@ func (r *Run) Next() (more bool, err error) {
 		rows.readAll()
 	}
 	return false, nil
-}
-
-// MayRead tells whether the run may still read a table.
-func (r *Run) MayRead(table uint32) bool {
-	if r.over {
-		return false
-	}
-	for number, tables := range r.plan.First {
-		if !slices.Contains(r.read, number) && slices.Contains(tables, table) {
-			return true
-		}
-	}
-	return r.plan.AnyTable || slices.Contains(r.plan.Tables, table)
 }
 
 // catch turns the panic of an expression into an error, for callers outside of the executor.

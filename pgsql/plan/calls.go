@@ -10,6 +10,8 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/plan/distribution"
+	queryplanner "polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
@@ -26,7 +28,6 @@ type Call struct {
 	Query     *Statement // has the arguments in its first row, where Args do not say them
 	Outs      []int      // of a procedure: which of its arguments the columns of the result are
 	Columns   int        // of that list
-	Scan      bool       // it is for a ddl.Scan
 	Role      uint32     // that it runs as, 0 for the client's
 }
 
@@ -222,13 +223,19 @@ func (c *caller) function(r *tree.Entry) {
 func (a planner) callsOfChange(st *Statement, c *ddl.Change) {
 	if c.Fill != nil {
 		st.Calls = []Call{{Query: a.callQuery(c.Fill.Query), Columns: len(c.Fill.Query.Targets), Role: c.Role}}
-		st.Fill, st.Locks = &Fill{a.describe(c.Fill.Table, isUniqueKey), c.Counts}, st.Calls[0].Query.Locks
+		st.Fill, st.Locks = &Fill{a.describe(c.Fill.Table, canRefuse), c.Counts}, st.Calls[0].Query.Locks
 	}
-	for _, s := range c.Scans {
-		scan := &Statement{Kind: kindOfQuery(s.Effects), Effects: s.Effects, SQL: s.SQL}
-		st.Calls = append(st.Calls, Call{Query: scan, Columns: s.Columns, Scan: true, Role: s.Role})
-		st.Scans = append(st.Scans, s.Table)
+	for _, s := range c.Work.Scans {
+		st.Scans = append(st.Scans, a.scanQuery(s.Query))
 	}
+}
+
+// scanQuery is the plan of the query of a ddl.Scan, or nil for nil. No facts could make a better one.
+func (a planner) scanQuery(q *tree.Query) *Statement {
+	if q == nil {
+		return nil
+	}
+	return &Statement{Effects: a.effectsOf(q), Executable: true, Planned: queryplanner.Plan(q, a.plannerConfig(&distribution.Facts{}))}
 }
 
 // callQuery is the plan of a Call's query.

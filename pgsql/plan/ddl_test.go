@@ -1,34 +1,31 @@
 package plan
 
 import (
-	"fmt"
 	"iter"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"polyreme/internal/golden"
-	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/settings"
-	"polyreme/pgsql/types"
 )
 
-// TestDDL runs the files of testdata/ddl, which change and describe the schema,
-// as TestExec does its own. After each file the catalog that the edits made
-// must be the one that the file loads.
-func TestDDL(t *testing.T) {
+// The catalog that the edits of DDL make must be the one that is loaded from their rows. The statements are those of TestDDL, on empty tables.
+func TestEditsAreLoaded(t *testing.T) {
 	golden.Cases(t, "testdata/ddl/*.txt", func(t *testing.T, cases iter.Seq[*golden.Case]) {
 		s := newSession(t)
-		s.env.Sequences = &fileSequences{sequences: s.env.Sequences.(*sequences)}
-		s.env.Session = owner{}
-		s.env.Catalog = &catalog.Functions{Current: func() *catalog.Catalog { return s.cat }, Path: func() []string { return []string{"public"} }, Expr: PrintExpr, Query: PrintQuery}
-		answer, next := oracleOr(t, s.exec), s.cat
+		next := s.cat
 		for c := range cases {
-			if !c.Answer(answer(c.Question)) {
-				t.Log(s.opsText(c.Question))
+			if strings.HasPrefix(c.Want(), "ERROR") {
+				continue
+			} else if st, err := s.plan(c.Question); err == nil && st.Kind != Schema {
+				continue
+			}
+			if answer := s.exec(c.Question); strings.HasPrefix(answer, "ERROR") {
+				c.Answer(answer)
 			}
 			next = s.next(next)
 			if diff := diffRelations(s.cat, next); diff != "" {
@@ -54,64 +51,10 @@ func (s *session) next(base *catalog.Catalog) *catalog.Catalog {
 	return next
 }
 
-// owner is a session of the bootstrap user.
-type owner struct{ builtin.Session }
-
-func (owner) CurrentUser() string { return "postgres" }
-
-func (owner) Setting(name string) (string, bool) { return "10", name == settings.CurrentOID }
-
-func (owner) SearchPath() []string { return []string{"public"} }
-
-// fileSequences keeps the sequences in the file, as the state machine does: a
-// statement may create the sequence that it draws from.
-type fileSequences struct {
-	*sequences
-}
-
-func (q *fileSequences) NextValue(oid uint32) (int64, error) {
-	var v []int64
-	sql := fmt.Sprintf("SELECT last_value, is_called, seqincrement, seqmin, seqmax FROM polyreme_sequence JOIN pg_sequence ON seqrelid = oid WHERE oid = %d", oid)
-	if err := q.s.query(sql, nil, func(row []types.Value) error {
-		for _, value := range row {
-			v = append(v, value.Int64())
-		}
-		return nil
-	}); err != nil {
-		return 0, err
-	}
-	n := v[0]
-	if v[1] != 0 {
-		if n += v[2]; n > v[4] {
-			n = v[3]
-		}
-	}
-	return n, q.SetValue(oid, n, true)
-}
-
-func (q *fileSequences) SetValue(oid uint32, value int64, called bool) error {
-	return q.s.query(fmt.Sprintf("UPDATE polyreme_sequence SET last_value = %d, is_called = %t WHERE oid = %d", value, called, oid), nil, nil)
-}
-
 func diffRelations(a, b *catalog.Catalog) string {
 	return cmp.Diff(userRelations(a), userRelations(b), cmpopts.EquateEmpty())
 }
 
 func userRelations(c *catalog.Catalog) []*catalog.Relation {
 	return slices.DeleteFunc(c.Relations(), func(r *catalog.Relation) bool { return r.System })
-}
-
-// opsText is the SQLite text of a statement, for a failed case.
-func (s *session) opsText(sql string) string {
-	st, err := s.plan(sql)
-	if err != nil {
-		return ""
-	}
-	text := st.SQL + "\n"
-	for _, op := range st.Ops {
-		if op.Params == nil {
-			text += op.SQL + "\n"
-		}
-	}
-	return text
 }

@@ -7,10 +7,12 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/plan/lookup"
 	queryplanner "polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
 )
 
 // Describe returns the descriptor of a table, with all its b-trees.
@@ -19,8 +21,36 @@ func Describe(cat *catalog.Catalog, table *catalog.Relation) (_ *descriptor.Tabl
 	return newPlanner("", lookup.Options{Catalog: cat}, analyze.CatalogText).describe(table, descriptor.IsOrdered), nil
 }
 
-// isUniqueKey tells whether the table writer probes an index.
-func isUniqueKey(i *catalog.Index) bool { return i.Immediate() && descriptor.IsOrdered(i) }
+// DescribeIndex returns the descriptor of an index that has a tree.
+func DescribeIndex(cat *catalog.Catalog, table *catalog.Relation, index *catalog.Index) (_ *descriptor.Index, err error) {
+	defer lookup.Recover(&err)
+	return newPlanner("", lookup.Options{Catalog: cat}, analyze.CatalogText).describeIndex(table, index), nil
+}
+
+func (a planner) describeIndex(table *catalog.Relation, index *catalog.Index) *descriptor.Index {
+	ix := a.describe(table, func(i *catalog.Index) bool { return i.OID == index.OID }).Indexes[0]
+	if index.Excludes == nil {
+		return ix
+	}
+	own := newPlanner("", lookup.Options{Catalog: a.names.Catalog, SkipBodies: true}, analyze.CatalogText)
+	argument := func(n int, of types.OID) tree.Expr { return &tree.Param{Base: tree.Typed(of, -1, -1), Num: n + 1} }
+	if x := ddl.NewExclusion(own.analyzer, table, index).Conflicts(argument); x != nil {
+		ix.Conflicts = own.function(x)
+	}
+	return ix
+}
+
+// IndexSQL returns the definition by which SQLite computes the same keys as the descriptor of an index.
+func IndexSQL(cat *catalog.Catalog, table *catalog.Relation, index *catalog.Index) (_ string, err error) {
+	defer lookup.Recover(&err)
+	options := lookup.Options{Catalog: cat, SearchPath: []string{"pg_catalog", table.SchemaName, "public"}}
+	return ddl.New(analyze.New("", options, analyze.CatalogText)).IndexSQL(table, index), nil
+}
+
+// canRefuse tells whether the table writer needs an index: it is unique, or has an expression that may fail.
+func canRefuse(i *catalog.Index) bool {
+	return i.Immediate() && descriptor.IsOrdered(i) || descriptor.Evaluates(i)
+}
 
 // describe returns the descriptor of a table with some of its indexes.
 func (a planner) describe(table *catalog.Relation, wanted func(*catalog.Index) bool) *descriptor.Table {
@@ -76,7 +106,12 @@ func keyFormula(options lookup.Options, table *catalog.Relation, text string) (_
 		c := columns[i]
 		return a.analyzer.WithCollation(&tree.Param{Base: tree.Typed(c.Type, c.Typmod, -1), Num: i + 1}, c.Collation)
 	})
+	return a.function(x), reads, nil
+}
+
+// function compiles an expression whose parameters are its arguments.
+func (a planner) function(x tree.Expr) builtin.Formula {
 	config := a.plannerConfig(&distribution.Facts{})
 	config.WithFunction = true
-	return queryplanner.Plan(selecting(x), config).Function, reads, nil
+	return queryplanner.Plan(selecting(x), config).Function
 }

@@ -3,7 +3,6 @@ package plan
 import (
 	"reflect"
 	"slices"
-	"strings"
 
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/admin"
@@ -231,21 +230,17 @@ func (a planner) schemaChange(c *ddl.Change) *Statement {
 func (a planner) authorizedChange(c *ddl.Change) *Statement {
 	st := &Statement{Kind: Schema, Temporary: c.Temporary}
 	st.SchemaChange = SchemaChange{NewCatalog: c.Catalog, Changes: c.Changed, Rewrites: c.Rewrites, Refiled: c.Refiled, Restarts: c.Restarts, OnCommit: c.OnCommit, change: c}
-	st.Placement, st.LocalRestarts, st.Restriction, st.edit = c.Placement, c.LocalRestarts, c.Restriction, c.Edit
+	st.Placement, st.Work, st.Restriction, st.edit = c.Placement, c.Work, c.Restriction, c.Edit()
 	a.callsOfChange(st, c)
 	if st.Ops = c.Ops; c.Catalog == nil {
 		st.Kind, st.Clears = Write, true
 	}
-	for i := range st.Ops { // a new value may come from a function in SQL
-		op := &st.Ops[i]
-		op.Queries = op.Queries || op.Verb != 0 && strings.Contains(op.SQL, "(SELECT ")
-	}
 	if c.Counts {
 		st.Tag, st.TagCount = "SELECT", true
 	}
-	if c.Edit != nil {
-		st.NewNames = c.Edit.NewNames()
-		c.Edit.ReliesOn(st.rely)
+	if st.edit != nil {
+		st.NewNames = st.edit.NewNames()
+		st.edit.ReliesOn(st.rely)
 	}
 	return st
 }

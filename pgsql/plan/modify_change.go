@@ -67,9 +67,9 @@ func (p rowPlanner) write(stage *Stage, q *tree.Query) {
 			w.Mark.Version = tree.StoredVersion(w.Target)
 		}
 	}
-	// An INSERT needs it only to keep its own rows from its source. Functions with effects have to run between the rows.
+	// Rows that were all found can be locked in batches. Functions with effects have to run between the rows.
 	source := &tree.Query{From: q.From, Where: q.Where}
-	w.ReadsFirst = (w.Merges || w.Actions[0].Event != catalog.OnInsert || p.analyzer.WritesInWith == 0 && tree.ReadsTable(&tree.SubLink{Query: source}, w.Target.Tables())) &&
+	w.ReadsFirst = (w.Merges || w.Actions[0].Event != catalog.OnInsert) &&
 		!tree.QueryContains(source, tree.IsEffect) && !slices.ContainsFunc(w.Actions, func(a *tree.Action) bool { return tree.Contains(a.When, tree.IsEffect) })
 }
 
@@ -255,7 +255,7 @@ func (c *changing) writes(gives func(*catalog.Column) bool) {
 	}
 	write := Statement{Kind: Write, Bounded: true, Temporary: rel.IsTemporary(), Effects: effect.Deletes, KeysOff: c.names.Options.Replica}
 	write.Writing, write.ReadsRelations = Writing{Target: rel.OID, target: rel, Direct: true}, []uint32{rel.OID}
-	write.Table = c.describe(rel, func(i *catalog.Index) bool { return isUniqueKey(i) && c.Event != catalog.OnDelete })
+	write.Table = c.describe(rel, func(i *catalog.Index) bool { return canRefuse(i) && c.Event != catalog.OnDelete })
 	switch c.Event {
 	case catalog.OnInsert:
 		write.Effects = effect.Inserts

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -13,13 +14,11 @@ import (
 // Exclusion is an EXCLUDE constraint or a deferrable key that new rows must meet.
 type Exclusion struct {
 	Constraint *catalog.Constraint
-	Pair       *Formula // has a row, of both keys, where one with the key of the new row conflicts with another
+	Index      *descriptor.Index
+	Pair       *Formula // is for the log: it has a row where one with the key of the new row conflicts with another
 	Key        *Formula // has the key of the new row, if the index has that row
-	// Conflicts has a row where two keys conflict that are equal in the columns with =. Its frame is these keys, one
-	// after the other. It is nil where all columns have =.
-	Conflicts *Formula
-	Arbiter   bool     // ON CONFLICT DO NOTHING skips the rows that would violate it
-	path      []string // by which its error names functions
+	Arbiter    bool     // ON CONFLICT DO NOTHING skips the rows that would violate it
+	path       []string // by which its error names functions
 }
 
 // excluding returns the indexes of such constraints that an event may violate.
@@ -41,10 +40,7 @@ func (c *changing) exclusions(changes func(*catalog.Column) bool) {
 		by := ddl.NewExclusion(c.analyzer, c.Relation, i)
 		x := Exclusion{
 			Constraint: c.Relation.ConstraintByOID(i.Constraint), Pair: c.constraintQuery(by.Pair(c.newRow())), Key: c.formula("key "+i.Name, by.Key(c.newRow()), nil),
-			Arbiter: slices.Contains(c.arbiters, i), path: c.names.Options.SearchPath,
-		}
-		if q := by.Conflicts(func(n int, of types.OID) tree.Expr { return inSlot(n, &catalog.Column{Type: of, Typmod: -1}) }); q != nil {
-			x.Conflicts = c.constraintQuery(q)
+			Arbiter: slices.Contains(c.arbiters, i), path: c.names.Options.SearchPath, Index: c.describeIndex(c.Relation, i),
 		}
 		c.Exclusions = append(c.Exclusions, x)
 	}
@@ -55,27 +51,34 @@ func (c *changing) newRow() *ddl.NewRow { return &ddl.NewRow{Column: c.newColumn
 // newColumn is column number i of the new row.
 func (c *changing) newColumn(i int) tree.Expr { return inSlot(c.New(i), c.Columns[i]) }
 
-// Rows returns the rowids in a row of Pair.
-func (x *Exclusion) Rows(pair []types.Value) [2]int64 {
-	return [2]int64{pair[len(pair)-2].Int64(), pair[len(pair)-1].Int64()}
+// Violation is the error for a new row that conflicts with another.
+func (x *Exclusion) Violation(cat *catalog.Catalog, c *descriptor.Conflict, env *types.Env) error {
+	return (&translation{cat: cat, env: env, path: x.path}).conflict(x.Index.Definition, c)
 }
 
-// Violation is the error for a row of Pair.
-func (x *Exclusion) Violation(cat *catalog.Catalog, pair []types.Value, env *types.Env) error {
-	index, name := cat.Index(x.Constraint.Index), x.Constraint.Name
-	t := &translation{cat: cat, env: env, path: x.path, rel: cat.RelationByOID(index.Table)}
+// Conflicting is the error for two rows that an index cannot have together. With DDL that index is a new one.
+func (st *Statement) Conflicting(cat *catalog.Catalog, index *catalog.Index, c *descriptor.Conflict, env *types.Env) error {
+	return st.Discreet(cat, (&translation{cat: cat, env: env, path: st.path, building: st.Kind == Schema}).conflict(index, c))
+}
+
+func (t *translation) conflict(index *catalog.Index, c *descriptor.Conflict) (e *pgerr.Error) {
+	t.rel = t.cat.RelationByOID(index.Table)
 	key := func(values []types.Value) string {
 		t.values = values
 		text, _ := t.indexKeyText(index)
 		return text
 	}
-	n := len(index.Columns)
-	own, other := key(pair[:n]), key(pair[n:2*n])
-	e := t.base(pgerr.ExclusionViolation, "conflicting key value violates exclusion constraint \"%s\"", name).
-		WithDetail("Key %s conflicts with existing key %s.", own, other)
-	if index.Unique {
-		e = t.base(pgerr.UniqueViolation, "duplicate key value violates unique constraint \"%s\"", name).WithDetail("Key %s already exists.", own)
+	switch own, other := key(c.Keys[0]), key(c.Keys[1]); {
+	case index.Unique && t.building:
+		e = t.base(pgerr.UniqueViolation, "could not create unique index \"%s\"", index.Name).WithDetail("Key %s is duplicated.", own)
+	case index.Unique:
+		e = t.base(pgerr.UniqueViolation, "duplicate key value violates unique constraint \"%s\"", index.Name).WithDetail("Key %s already exists.", own)
+	case t.building:
+		e = t.base(pgerr.ExclusionViolation, "could not create exclusion constraint \"%s\"", index.Name).WithDetail("Key %s conflicts with key %s.", own, other)
+	default:
+		e = t.base(pgerr.ExclusionViolation, "conflicting key value violates exclusion constraint \"%s\"", index.Name).
+			WithDetail("Key %s conflicts with existing key %s.", own, other)
 	}
-	e.Constraint = name
+	e.Constraint = index.Name
 	return e
 }

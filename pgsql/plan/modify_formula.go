@@ -74,7 +74,7 @@ func (p rowPlanner) planByKeys(about string, q *tree.Query, b tree.Binding) *Sta
 	return part
 }
 
-// constraintQuery is formula for the query of a constraint, which the log runs as well. So it is a text for SQLite.
+// constraintQuery is formula for the query of a constraint, which only the log runs. So it is a text for SQLite.
 func (p rowPlanner) constraintQuery(q *tree.Query) *Formula {
 	b := &binding{numbers: map[int]int{}}
 	p.names.Common.Binding = b

@@ -5,26 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"polyreme/internal/golden"
 	"polyreme/pgsql/types"
 )
 
 // OracleAnswer is for TestExec, which needs a whole node and so is in package plan_test.
 var OracleAnswer = oracleAnswer
-
-// oracleOr returns who answers: PostgreSQL if it is to be asked, or ours.
-func oracleOr(t *testing.T, ours func(sql string) string) func(sql string) string {
-	t.Helper()
-	if golden.Oracle() == "" {
-		return ours
-	}
-	conn := golden.Connect(t)
-	return func(sql string) string { return oracleAnswer(t.Context(), conn, sql) }
-}
 
 // oracleAnswer runs one statement with the extended protocol.
 func oracleAnswer(ctx context.Context, conn *pgconn.PgConn, sql string) string {

@@ -68,7 +68,7 @@ type Statement struct {
 	Columns      []Column
 	// Unasked are the columns of a rule's SELECT, in a statement that has none. Only a simple query gets its rows.
 	Unasked []Column
-	SQL     string    // of the query of a constraint, which SQLite runs
+	SQL     string    // of the query of a constraint, which the log runs
 	Ops     []emit.Op // Write and Schema
 	Calls   []Call    // of functions, which run before it
 	Notices []*pgerr.Error
@@ -151,7 +151,7 @@ type Writing struct {
 	DrawsFrom    []uint32 // sequences of nextval and setval, where constants name them
 	Parents      []uint32 // tables that it may make rows of the target refer to
 	// SelfContained tells that the write is simple: SQLite can do all that follows from it. Such a write has two plans. That with Ops
-	// is for the log, and that with Modify (Options.ByExecutor) is for a workspace.
+	// is for the log, and that with Modify (Options.ByExecutor) is for a transaction.
 	SelfContained bool
 	ByRowID       bool              // such a write names its one row by a key that is the SQLite rowid
 	Conditional   bool              // its WHERE asks for more than the key
@@ -190,23 +190,23 @@ type SchemaChange struct {
 	Rewrites   []catalog.Rewrite // the rows of the system catalogs that it changes or deletes
 	Refiled    []uint32          // tables that PostgreSQL would rewrite
 	Fill       *Fill             // or nil
-	Scans      []uint32          // tables for whose rows Calls compute values, or test constraints
-	Clears     bool              // it is a Write that empties tables as a whole, whatever rows a snapshot shows
-	Restarts   []uint32          // sequences that it gives a position
-	OnCommit   *ddl.OnCommit     // of a temporary table that is created
-	Function   *catalog.Function // that is made: one in PL/pgSQL is for the session to check
-	Errand     *ddl.Errand       // of a statement about a subscription
-	EventTag   string            // the command tag that event triggers see; "" where it fires none
-	Events     *ddl.Events       // nil where the database has no event triggers
+	Work       ddl.Work
+	Scans      []*Statement              // the plans of Work.Scans; nil for one without a query
+	Clears     bool                      // it is a Write that empties tables as a whole, whatever rows a snapshot shows
+	Restarts   []catalog.SequenceRestart // the positions that it gives sequences
+	OnCommit   *ddl.OnCommit             // of a temporary table that is created
+	Function   *catalog.Function         // that is made: one in PL/pgSQL is for the session to check
+	Errand     *ddl.Errand               // of a statement about a subscription
+	EventTag   string                    // the command tag that event triggers see; "" where it fires none
+	Events     *ddl.Events               // nil where the database has no event triggers
 	NewNames   []catalog.UniqueName
 	edit       *catalog.Edit // that has made NewCatalog, or nil
 	asRun      *Statement    // that Rebase has made it of, or nil
 	others     []uint32      // the objects that others have changed since asRun
 	change     *ddl.Change   // until the plan is made
 
-	Placement     catalog.Placement
-	LocalRestarts []catalog.SequenceRestart // the states that it gives local sequences
-	Restriction   ddl.Restriction
+	Placement   catalog.Placement
+	Restriction ddl.Restriction
 }
 
 // Fill says that a table gets the rows of the first of Statement.Calls, after Statement.Ops.
@@ -242,12 +242,6 @@ func Plan(stmt ast.RawStmt, sql string, opt lookup.Options) (*Statement, error) 
 		a.noteEvents(st)
 		return st
 	})
-}
-
-// Adopt plans what gives some relations in an old snapshot the definitions that they have in the catalog of opt.
-func Adopt(list []ddl.Adoption, opt lookup.Options) (_ *Statement, err error) {
-	defer lookup.Recover(&err)
-	return &Statement{Kind: Schema, Ops: ddl.New(newPlanner("", opt, analyze.Statement).analyzer).Adopt(list)}, nil
 }
 
 // finished completes a plan; what is raised on the way is the error. There may be none.

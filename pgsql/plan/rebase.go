@@ -7,7 +7,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 )
 
@@ -33,10 +32,6 @@ func (st *Statement) Rebase(newer *catalog.Catalog, others []uint32) (_ *Stateme
 	a := newPlanner("", lookup.Options{Catalog: newer, SearchPath: st.path}, analyze.CatalogText)
 	if next.edit, next.Ops, err = ddl.New(a.analyzer).Rebase(st.edit, st.Ops, others); err != nil {
 		return nil, err
-	}
-	onTables := func(op emit.Op) bool { return !op.OfEdit }
-	if place := slices.IndexFunc(st.Ops, onTables); st.Volatile && st.Refiled != nil && slices.IndexFunc(next.Ops, onTables) != place {
-		return nil, catalog.ErrConflict // Random values depend on the place of their operation.
 	}
 	next.NewCatalog, next.Changes = next.edit.Catalog().With(st.NewCatalog.Local()), next.edit.Changed()
 	next.edit.ReliesOn(next.rely)

@@ -30,7 +30,7 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 		return a.modify(st, q)
 	}
 	a.callFirst(st, q)
-	q.RowsFirst, st.Bounded = a.mayChangeOwnRows(q), tree.BoundedQuery(q)
+	st.Bounded = tree.BoundedQuery(q)
 	a.rowText(st, q)
 	if a.names.Found.Effects.Has(effect.Draws | effect.Notifies) {
 		// nextval() changes the database, and what pg_notify() sends goes through

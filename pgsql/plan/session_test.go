@@ -10,7 +10,6 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
-	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
@@ -30,50 +29,6 @@ type session struct {
 	params []types.Value
 }
 
-// sequences is the state of sequences. It is in memory: a failed statement keeps
-// the values that it drew.
-type sequences struct {
-	s     *session
-	last  int64
-	seen  map[uint32]int64
-	state map[uint32]sequenceState
-}
-
-type sequenceState struct {
-	value  int64
-	called bool
-}
-
-func (q *sequences) NextValue(oid uint32) (int64, error) {
-	def := q.s.cat.Sequence(oid)
-	if def == nil {
-		return 0, pgerr.New(pgerr.UndefinedTable, "sequence %d does not exist", oid)
-	}
-	n, called := def.Start, false
-	if st, ok := q.state[oid]; ok {
-		n, called = st.value, st.called
-	}
-	if called {
-		n += def.Increment
-	}
-	q.last, q.seen[oid] = n, n
-	return n, q.SetValue(oid, n, true)
-}
-
-func (q *sequences) CurrentValue(oid uint32) (int64, error) {
-	if n, ok := q.seen[oid]; ok {
-		return n, nil
-	}
-	return 0, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "currval of sequence is not yet defined in this session")
-}
-
-func (q *sequences) LastValue() (int64, error) { return q.last, nil }
-
-func (q *sequences) SetValue(oid uint32, value int64, called bool) error {
-	q.state[oid] = sequenceState{value, called}
-	return nil
-}
-
 // newSession opens a new database file.
 func newSession(t testing.TB) *session {
 	t.Helper()
@@ -83,7 +38,6 @@ func newSession(t testing.TB) *session {
 	}
 	t.Cleanup(func() { conn.Close() })
 	s := &session{t: t, conn: conn, env: builtin.NewEnv()}
-	s.env.Sequences = &sequences{s: s, seen: map[uint32]int64{}, state: map[uint32]sequenceState{}}
 	s.env.Begin(845_000_000_000_000, [16]byte{1})
 	if err := builtin.Register(conn, s.env); err != nil {
 		t.Fatal(err)
@@ -134,12 +88,8 @@ func (s *session) run(op emit.Op, params []types.Value, yield func([]types.Value
 		return s.conn.Clear(names)
 	case emit.DropIndex:
 		return s.conn.DropIndex(names[0])
-	case emit.FillColumn:
-		var value types.Value
-		if err := s.query(op.SQL, op.Params[2:], func(row []types.Value) error { value = row[0]; return nil }); err != nil {
-			return err
-		}
-		return s.conn.Fill(names[0], names[1], value)
+	case emit.FillColumn, emit.StoreRows: // Only a node alters a table that has rows.
+		return nil
 	case emit.MakeUniqueIndex:
 		op.Params = nil
 	}
@@ -214,16 +164,6 @@ func (s *session) execute(sql string, yield func([]types.Value) error) error {
 	}
 }
 
-// plainChange writes an UPDATE or DELETE for SQLite, although a node would have its executor run it. The actions of foreign keys are SQLite's then.
-func (s *session) plainChange(st *Statement, sql string) []emit.Op {
-	a := newPlanner(sql, s.options(), analyze.Statement)
-	own, _, _ := a.analyzer.Rewritten(st.Node)
-	if own.Change == nil || own.Change.Where == nil {
-		s.t.Fatalf("only a node runs %s", sql)
-	}
-	return emit.Change(&a.names.Common, own.Change)
-}
-
 func (s *session) options() lookup.Options {
 	return lookup.Options{Catalog: s.cat, SearchPath: []string{"public"}, User: "postgres", Env: &s.env.Types}
 }
@@ -252,7 +192,7 @@ func (s *session) exec(sql string) string {
 	}
 	run, ops := s.run, st.Ops
 	if st.Modify != nil {
-		ops = s.plainChange(st, sql)
+		s.t.Fatalf("only a node runs %s", sql)
 	} else if st.Executable {
 		run = func(_ emit.Op, _ []types.Value, yield func([]types.Value) error) error { return s.execute(sql, yield) }
 		ops = []emit.Op{{Returns: true}}

@@ -7,10 +7,8 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/types"
 )
 
 // finishTemporary tells whether the statement changes temporary relations only.
@@ -22,8 +20,6 @@ func (a planner) finishTemporary(st *Statement) {
 	}
 	switch target := a.names.Catalog.RelationByOID(st.Target); {
 	case a.names.Found.KeptSequence || a.names.Found.Effects.Has(effect.Notifies):
-	case target != nil && target.System && !target.OfLargeObjects() && a.names.Catalog.Local().HasRelations():
-		st.Placement = catalog.NeedsLocal // The log has to find the rows that the session sees.
 	case target != nil:
 		st.Temporary = target.IsTemporary() &&
 			!slices.ContainsFunc(st.OtherTargets, func(oid uint32) bool { return !a.names.Catalog.RelationByOID(oid).IsTemporary() })
@@ -80,15 +76,10 @@ func planLocal(cat *catalog.Catalog, change func(*ddl.Planner) *ddl.Change) (*St
 
 // ForgetLocal plans the drop of all local objects of a catalog, which are about to be replicated.
 func ForgetLocal(cat *catalog.Catalog) *Statement {
-	st, drop := &Statement{Kind: Schema}, emit.Op{Step: emit.DropTables}
+	st := &Statement{Kind: Schema}
 	st.Placement, st.NewCatalog = catalog.InSession, cat.Replicated()
 	for _, r := range cat.Local().Relations() {
-		for i, names := 0, r.StoredTables(); r.Stored() && i < len(names); i++ {
-			drop.Params = append(drop.Params, types.TextValue(names[i]))
-		}
-	}
-	if drop.Params != nil {
-		st.Ops = []emit.Op{drop}
+		st.Changes = append(st.Changes, r.OID)
 	}
 	return st
 }

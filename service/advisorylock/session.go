@@ -21,7 +21,7 @@ type Session struct {
 	Holders *Holders
 	PID     int64
 	// Leased is what the statement that runs reads with, or nil.
-	Leased Leased
+	Leased *sqlfsm.Reader
 
 	number int64 // of the session as a holder; 0 until it asks for a lock
 	held   map[raftlog.AdvisoryLock]*heldLock
@@ -46,12 +46,6 @@ type Client interface {
 type heldLock struct {
 	session     int
 	transaction int // the transaction's locks have it as often
-}
-
-// Leased is a Reader or a Workspace.
-type Leased interface {
-	Ended() <-chan struct{}
-	Err(err error) error
 }
 
 // releaseLimit bounds how long the end of a transaction waits for its locks to be

@@ -39,8 +39,6 @@ type Traffic struct {
 	Reads, Writes, Others Histogram // statements
 	LockWaits             Histogram
 	Commits, Rollbacks    atomic.Uint64
-	// Replayed counts the row changes that open transactions have written again, onto a newer state.
-	Replayed atomic.Uint64
 	// Inherited counts the updates that have got their row from a transaction which was still committing.
 	Inherited atomic.Uint64
 

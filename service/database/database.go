@@ -56,7 +56,7 @@ func start(c *Registry, f *databases.File) *Database {
 	d := &Database{file: f, Listeners: notify.NewHub(), locks: locks.NewClient(log)}
 	leads := func() bool { return c.Cluster.IsLeader() && (c.ReadOnly == nil || !c.ReadOnly()) }
 	d.Node = &txn.Node{
-		Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Leads: leads, Logger: c.Logger, LockWaits: &c.Traffic.LockWaits, Replayed: &c.Traffic.Replayed,
+		Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Leads: leads, Logger: c.Logger, LockWaits: &c.Traffic.LockWaits,
 		Inherited: &c.Traffic.Inherited,
 		Catalogs:  plans.NewCatalogs(f.Store), Plans: plans.NewCache(), Statistics: &statistics.Known{Store: f.Store}, OIDs: oid.New(log, time.Now),
 		Xacts:    xactid.New(xactid.Config{Node: log.ID(), Log: log, Store: f.Store, Now: time.Now, Ask: log.askXact, Urge: log.urgeXacts, Logger: c.Logger}),

@@ -1,15 +1,16 @@
 package sequence
 
+import "maps"
+
 // Drawn are the values that nextval gave to one statement, and setval took from it. The statement gets
 // the same when it runs again. The zero value is ready for use.
 type Drawn struct {
 	Values map[uint32][]int64 // in order, by sequence
-	Set    bool               // some of them are those of setval
 	given  map[uint32]int     // of them, in this run
 }
 
-// Again begins another run of the statement.
-func (d *Drawn) Again() { clear(d.given) }
+// Again returns those of another run of the statement.
+func (d *Drawn) Again() Drawn { return Drawn{Values: maps.Clone(d.Values), given: map[uint32]int{}} }
 
 // Next returns the value that the statement got in this place when it ran before.
 func (d *Drawn) Next(oid uint32) (value int64, ok bool) {

@@ -1,4 +1,4 @@
-// Package sequence gives the values of nextval to the transactions that run in workspaces.
+// Package sequence gives the values of nextval to the transactions that run on their clients' nodes.
 //
 // A node reserves values through the log, and gives them out from memory. How many it reserves follows from the demand: single values at
 // first and for a client that asks now and then, and for a busy sequence what is used within drawSpan. What is left is given back, so that a

@@ -31,8 +31,8 @@ func extendedOps(list []*distribution.Extended, rows float64, env *types.Env) (o
 	for _, x := range list {
 		oid := types.IntValue(int64(x.OID))
 		drop := func(condition string) {
-			for _, sql := range catalog.DropGatheredSQL {
-				ops = append(ops, raftlog.Operation{Kind: raftlog.OpExec, SQL: sql + condition, Params: []types.Value{oid}})
+			for _, op := range catalog.DropGathered(x.OID) {
+				ops = append(ops, raftlog.Operation{Kind: raftlog.OpExec, SQL: op.SQL + condition, Params: []types.Value{oid}})
 			}
 		}
 		if drop(""); x.Keys == nil || room < 0 {

@@ -1,40 +1,95 @@
 package statistics
 
 import (
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/types"
-	"polyreme/raftlog"
-	"polyreme/sqlfsm/sqlite"
 )
 
 // Local is what ANALYZE has found in a local table (catalog.Local), for which the log has no statistics.
 type Local struct {
 	Table      *distribution.Table
-	Operations []raftlog.Operation // show it in the system catalogs of a workspace
+	Operations []catalog.Op // show it in the system catalogs
 }
 
 // localReads gives each Local another distribution.Table.Read, by which plans know that it is new.
 var localReads atomic.Uint64
 
-// AnalyzeLocal is ANALYZE for a local table of a workspace.
-func AnalyzeLocal(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation) (*Local, error) {
-	var c counted
-	if err := conn.OnLocal(func() (err error) {
-		c, err = countOn(conn, cat, table)
-		return err
-	}); err != nil {
+// AnalyzeLocal is ANALYZE for a local table, which has so many rows in so many bytes.
+func AnalyzeLocal(trees storage.Snapshot, cat *catalog.Catalog, table *catalog.Relation, rows, bytes int64) (*Local, error) {
+	columns, err := describeLocal(trees, cat, table, rows)
+	if err != nil {
 		return nil, err
 	}
-	shown := entryOf([]counted{c}, valueEnv(cat)).Operations
-	return &Local{
-		Table:      &distribution.Table{Rows: float64(c.rows), Columns: c.columns, Read: localReads.Add(1)},
-		Operations: slices.DeleteFunc(shown, func(op raftlog.Operation) bool { return op.Kind == raftlog.OpEstimate }),
-	}, nil
+	l := &Local{Table: &distribution.Table{Rows: float64(rows), Columns: columns, Read: localReads.Add(1)}}
+	oid, tuples, pages := types.IntValue(int64(table.OID)), float4(float64(rows)), min(rows, 1)*(bytes+pageBytes-1)/pageBytes
+	l.Operations = []catalog.Op{
+		catalog.DeleteRows("pg_statistic", []string{"starelid"}, oid),
+		catalog.UpdateRows("pg_class", []string{"reltuples", "relpages"}, []string{"oid"}, tuples, types.IntValue(pages), oid),
+	}
+	for _, index := range table.Indexes {
+		l.Operations = append(l.Operations, catalog.UpdateRows("pg_class", []string{"reltuples"}, []string{"oid"}, tuples, types.IntValue(int64(index.OID))))
+	}
+	for _, num := range slices.Sorted(maps.Keys(columns)) {
+		l.Operations = append(l.Operations, showColumn(oid, num, stored(columns[num], float64(rows), valueEnv(cat))))
+	}
+	return l, nil
+}
+
+// describeLocal is describe for a local table. It reads all rows, and takes its sample by Knuth's algorithm S.
+func describeLocal(trees storage.Snapshot, cat *catalog.Catalog, table *catalog.Relation, rows int64) (map[int16]*distribution.Column, error) {
+	columns := slices.DeleteFunc(table.LiveColumns(), (*catalog.Column).IsVirtual)
+	samples, names := make([]distribution.Sample, len(columns)), make([]string, len(columns))
+	for i, c := range columns {
+		samples[i].Type, samples[i].Order, names[i] = c.Type, cat.Order(c.Type, c.Collation), c.Physical
+	}
+	all, err := storage.OpenRows(trees, &storage.Tree{Name: table.Physical}, storage.Named(names...), len(names))
+	if err != nil || rows == 0 {
+		return nil, err
+	}
+	target, roll := targetOf(columns), dice()
+	left, wanted := rows, int64(target*rowsPerTarget)
+	err = all.Each(func(_ int64, row []types.Value) error {
+		if left--; roll(left+1) >= wanted {
+			return nil
+		}
+		wanted--
+		for i, v := range row {
+			size := len(v.Bytes)
+			if size > distribution.ValueBytesMax {
+				v = types.Value{}
+			}
+			samples[i].Add(v, size)
+		}
+		return nil
+	})
+	described := map[int16]*distribution.Column{}
+	for i := 0; i < len(columns) && err == nil; i++ {
+		described[columns[i].Num] = samples[i].Describe(float64(rows), target)
+	}
+	return described, err
+}
+
+// showColumn is insertColumn for a local table. values are those of stored.
+func showColumn(table types.Value, column int16, values []types.Value) catalog.Op {
+	columns := strings.Fields("stanullfrac stawidth stadistinct stavalues1 stanumbers1 stavalues2 stanumbers3 starelid staattnum")
+	values = append(values, table, types.IntValue(int64(column)))
+	for slot, name := range []string{"stavalues1", "stavalues2", "stanumbers3"} {
+		if v := &values[slices.Index(columns, name)]; !v.IsNull() {
+			if strings.HasPrefix(name, "stavalues") { // anyarray is stored as text
+				*v = types.TextBytes(v.Bytes)
+			}
+			columns, values = append(columns, fmt.Sprint("stakind", slot+1)), append(values, types.IntValue(int64(slot+1)))
+		}
+	}
+	return catalog.InsertRow("pg_statistic", columns, values...)
 }
 
 // Without returns what is still known of a table when some of its columns are dropped or get another type.
@@ -43,10 +98,7 @@ func (l *Local) Without(table uint32, columns []int16) *Local {
 	next.Table.Columns, next.Table.Read = maps.Clone(l.Table.Columns), localReads.Add(1)
 	for _, num := range columns {
 		delete(next.Table.Columns, num)
-		next.Operations = append(next.Operations, raftlog.Operation{
-			Kind: raftlog.OpExec, SQL: "DELETE FROM pg_statistic WHERE starelid = ?1 AND staattnum = ?2",
-			Params: []types.Value{types.IntValue(int64(table)), types.IntValue(int64(num))},
-		})
+		next.Operations = append(next.Operations, catalog.DropStatistic(table, num))
 	}
 	return next
 }

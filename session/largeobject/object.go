@@ -69,6 +69,10 @@ func (o object) unlink() error {
 	if err := o.check(0); err != nil {
 		return err
 	}
+	return o.drop()
+}
+
+func (o object) drop() error {
 	if err := o.dropComment(); err != nil {
 		return err
 	}

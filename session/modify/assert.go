@@ -7,24 +7,24 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn"
-	"polyreme/txn/script"
+	"polyreme/txn/rowlocks"
 )
 
-// Constraints that SQLite does not keep are queries which must find nothing. They go into the log
-// behind the rows, where they see what others have committed meanwhile. Before the query of an EXCLUDE
-// constraint or a deferrable key runs, the transaction waits for others whose rows conflict with its own.
+// The constraints that apply does not know are checked when all rows of a statement are written: EXCLUDE, deferrable keys, and some foreign keys.
+// Before an EXCLUDE constraint or a deferrable key, the transaction waits for others whose rows conflict with its own. The log gets a
+// query for each, which must find nothing. That query follows the rows, and fails only where a lock was lost or not taken.
 
 // assertion is such a query for some rows.
 type assertion struct {
 	constraint *catalog.Constraint
 	query      *plan.Formula
 	mayWait    bool // if the constraint is deferred
-	violation  func(of event, found []types.Value) error
 	events     *list
 	exclusion  *plan.Exclusion // or
 	key        *plan.Reference
@@ -72,9 +72,8 @@ func (r *run) exclude(events *list) error {
 		if err != nil {
 			return err
 		}
-		violation := func(_ event, pair []types.Value) error { return r.violation(x, pair) }
 		return r.cover(&asserted, assertion{
-			constraint: x.Constraint, query: x.Pair, mayWait: mayWait || waits[x] != nil, violation: violation, exclusion: x, waits: waits[x],
+			constraint: x.Constraint, query: x.Pair, mayWait: mayWait || waits[x] != nil, exclusion: x, waits: waits[x],
 		}, e)
 	})
 	if err != nil {
@@ -85,9 +84,9 @@ func (r *run) exclude(events *list) error {
 
 // violation is the error for two rows that conflict. Above READ COMMITTED, ON CONFLICT may not skip a row for one
 // that it cannot see.
-func (r *run) violation(x *plan.Exclusion, pair []types.Value) error {
+func (r *run) violation(x *plan.Exclusion, pair *descriptor.Conflict) error {
 	if x.Arbiter && r.tx.Isolation >= ast.RepeatableRead {
-		return script.Conflict(nil)
+		return rowlocks.ErrUpdated()
 	}
 	return x.Violation(r.plan.Catalog, pair, r.tx.ValueEnv(r.plan.Catalog))
 }
@@ -115,7 +114,7 @@ func (r *run) claim(events *list) (waits map[*plan.Exclusion][]locks.Item, err e
 		return nil, err
 	}
 	for _, x := range order {
-		if waits[x], err = r.tx.Claimant(r.plan).Claim(r.ctx, x, keys[x], r.tx.Deferred(x.Constraint)); err != nil {
+		if waits[x], err = r.tx.Claimant(r.ctx, r.plan).Claim(r.ctx, x, keys[x], r.tx.Deferred(x.Constraint)); err != nil {
 			return nil, err
 		}
 	}
@@ -146,13 +145,13 @@ func (r *run) claimArbiters(e event, find func() ([]types.Value, error)) (rival 
 	if !slices.ContainsFunc(e.Exclusions, func(x plan.Exclusion) bool { return x.Arbiter }) {
 		return nil, nil
 	}
-	held := r.tx.Claimant(r.plan).Holder
+	held := r.tx.Claimant(r.ctx, r.plan).Holder
 	before := len(held.Items())
 	for i := range e.Exclusions {
 		if x := &e.Exclusions[i]; x.Arbiter {
 			key, err := r.keyOf(x, e)
 			if err == nil {
-				_, err = r.tx.Claimant(r.plan).Claim(r.ctx, x, key, false)
+				_, err = r.tx.Claimant(r.ctx, r.plan).Claim(r.ctx, x, key, false)
 			}
 			if err != nil {
 				return nil, err
@@ -171,7 +170,11 @@ func (r *run) inDoubt(x *plan.Exclusion, in frame) (bool, error) {
 	if x.Constraint.Kind == catalog.Exclusion || !r.tx.Deferred(x.Constraint) {
 		return true, nil
 	}
-	pair, err := r.first(x.Pair, in)
+	key, err := r.first(x.Key, in)
+	if err != nil {
+		return false, err
+	}
+	_, pair, err := r.tx.FindConflict(r.ctx, x.Index, [][]types.Value{key})
 	return pair != nil, err
 }
 
@@ -225,56 +228,66 @@ func (r *run) assertAll(a *assertion) error {
 	return cmp.Or(err, excluded)
 }
 
-// assertSome runs it for some events. Of two rows that exclude each other the later one is told.
+// assertSome checks a constraint for some events, and gives the log its query.
 func (r *run) assertSome(ctx context.Context, a *assertion, events []event) error {
+	check := r.checkDangling
 	if a.exclusion != nil {
-		slices.Reverse(events)
+		check = r.checkConflicts
 	}
-	return r.assertOf(ctx, a, events)
-}
-
-// awaitObstacles waits for those who are changing the rows because of which a query has found something for an event. It
-// tells whether the query is to run again.
-func (r *run) awaitObstacles(ctx context.Context, a *assertion, e event, found []types.Value) (again bool, err error) {
-	if a.exclusion == nil {
-		if !a.key.Referenced || !a.constraint.Period { // The table writer has waited already.
-			return false, nil
-		}
-		sound, err := r.tx.CheckKeys(ctx, a.key, [][]types.Value{e.key(a.key)}, &r.tally)
-		return sound > 0, err
+	if err := check(ctx, a, events); err != nil {
+		return err
 	}
-	waits := slices.DeleteFunc(r.tx.Claimant(r.plan).Obstacles(a.exclusion, found), func(it locks.Item) bool { return slices.Contains(a.waits, it) })
-	a.waits = append(slices.Clip(a.waits), waits...) // once for each row
-	_, err = r.tx.AwaitRows(ctx, r.plan, waits, r.tx.Changes())
-	return len(waits) > 0, err
-}
-
-// assertOf runs a query for some events at once, and where it finds something looks for the first.
-func (r *run) assertOf(ctx context.Context, a *assertion, events []event) error {
-	p := &txn.Portal{Plan: r.plan.OfPart(a.query.Part)}
+	var params []types.Value
 	for _, e := range events {
-		p.Params = append(p.Params, r.arguments(a.query, e.frame)...)
+		params = append(params, r.arguments(a.query, e.frame)...)
 	}
-	first, violation, key := events[0], a.violation, a.key // the transaction keeps these, and not all events
-	found, err := r.tx.Assert(ctx, p, len(events), func(found []types.Value) error {
-		// Since the snapshot, others have taken the parent away, or have added a child that the action would have reached.
-		if key != nil && (!key.Referenced || key.FollowsAction) && r.tx.Isolation >= ast.RepeatableRead {
-			return script.Conflict(nil)
-		}
-		return violation(first, found)
-	})
-	if found == nil {
-		return err
-	} else if len(events) == 1 {
-		if again, err := r.awaitObstacles(ctx, a, events[0], found); err != nil {
+	return r.tx.Assert(r.plan.OfPart(a.query.Part), params, len(events))
+}
+
+// checkConflicts is the check of an EXCLUDE constraint or a deferrable key. Of two rows that exclude each other the later one is told.
+func (r *run) checkConflicts(ctx context.Context, a *assertion, events []event) (err error) {
+	later := &run{Modify: r.Modify, ctx: ctx, tx: r.tx, plan: r.plan} // The statement may have ended.
+	defer later.close()
+	x, keys := a.exclusion, make([][]types.Value, len(events))
+	for i, e := range events {
+		if keys[len(keys)-1-i], err = later.first(x.Key, e.frame); err != nil {
 			return err
-		} else if again {
-			return r.assertOf(ctx, a, events)
 		}
-		return a.violation(events[0], found)
 	}
-	if err := r.assertOf(ctx, a, events[:len(events)/2]); err != nil {
-		return err
+	for {
+		sound, pair, err := r.tx.FindConflict(ctx, x.Index, keys)
+		if pair == nil {
+			return err
+		}
+		// One of the two rows may be about to go. The transaction waits once for each.
+		waits := r.tx.Claimant(ctx, r.plan).Awaiting(x.Index.Definition.Table, pair.Rows[:]...)
+		if waits = slices.DeleteFunc(waits, func(it locks.Item) bool { return slices.Contains(a.waits, it) }); len(waits) == 0 {
+			return r.violation(x, pair)
+		}
+		a.waits, keys = append(slices.Clip(a.waits), waits...), keys[sound:]
+		if _, err := r.tx.AwaitRows(ctx, r.plan, waits, r.tx.Reads()); err != nil {
+			return err
+		}
 	}
-	return r.assertOf(ctx, a, events[len(events)/2:])
+}
+
+// checkDangling is the check of a foreign key.
+func (r *run) checkDangling(ctx context.Context, a *assertion, events []event) error {
+	for k := a.key; ; {
+		keys, _ := keysOf(k, events)
+		sound, unseen, err := r.tx.FindDangling(ctx, k, r.Parts[a.query.Part].ReadsRelations, keys)
+		if err != nil || sound == len(keys) {
+			return err
+		}
+		events = events[sound:]
+		switch {
+		case unseen && (!k.Referenced || k.FollowsAction): // Others have taken the parent away, or have added a child that the action would have reached.
+			return rowlocks.ErrUpdated()
+		case unseen || !k.Referenced || !a.constraint.Period: // The table writer has waited already.
+			return r.dangling(k, events[0])
+		}
+		if gone, err := r.tx.CheckKeys(ctx, k, keys[sound:][:1], &r.tally); gone == 0 || err != nil {
+			return cmp.Or(err, r.dangling(k, events[0]))
+		}
+	}
 }

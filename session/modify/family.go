@@ -8,7 +8,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/txn/script"
+	"polyreme/txn/rowlocks"
 )
 
 // table returns the change of the table that stores the row of a frame.
@@ -28,11 +28,9 @@ func (r *run) complete(c *plan.RowChange, f frame) (frame, error) {
 	if c.Members == nil || member(c, f).Find == nil {
 		return f, nil
 	}
-	found := slices.Clone(f[:plan.SlotTable+1])
-	found[plan.SlotPlace] = types.IntValue(r.tx.RowAt(uint32(f[plan.SlotTable].Int64()), f[plan.SlotPlace].Int64()))
-	row, err := r.first(member(c, f).Find, found)
+	row, err := r.first(member(c, f).Find, f)
 	if err == nil && row == nil {
-		err = script.Conflict(nil)
+		err = rowlocks.ErrUpdated()
 	}
 	return append(f, row...), err
 }

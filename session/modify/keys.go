@@ -207,8 +207,7 @@ func (r *run) checkLater(k *plan.Reference, e event, asserted *assertions) error
 	if !k.Asserted {
 		return nil
 	}
-	violation := func(e event, _ []types.Value) error { return r.dangling(k, e) }
-	return r.cover(asserted, assertion{constraint: k.Constraint, query: k.Assertion, mayWait: !k.Restricts, key: k, violation: violation}, e)
+	return r.cover(asserted, assertion{constraint: k.Constraint, query: k.Assertion, mayWait: !k.Restricts, key: k}, e)
 }
 
 func (r *run) dangling(k *plan.Reference, e event) error {

@@ -121,7 +121,7 @@ func (r *run) runStage(s *plan.Stage, params []types.Value) error {
 	if r.ctx.Err() == nil || err == nil {
 		err = cmp.Or(r.flush(), err) // the error of an earlier row comes first
 	}
-	if err = cmp.Or(err, r.tx.StoreKeys(r.ctx)); err != nil && r.plan.Kind == plan.Copy && s.Part == plan.NoPart {
+	if err != nil && r.plan.Kind == plan.Copy && s.Part == plan.NoPart {
 		return pgerr.AtRow(err, max(cmp.Or(r.failedLine, p.Line()), 0))
 	}
 	return cmp.Or(err, r.endStatements())

@@ -10,7 +10,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn"
-	"polyreme/txn/script"
+	"polyreme/txn/rowlocks"
 	"polyreme/txn/tablewriter"
 )
 
@@ -20,7 +20,6 @@ type queue struct {
 	unwritten  txn.Unwritten
 	waiting    []event
 	bytes      int64
-	continues  bool // they are written because they are many
 	tally      tablewriter.Tally
 	failure    error // of a write; the statement fails by it, whatever a function has made of it
 	failedLine int   // of COPY: the number of that row, or -1 if it is not known
@@ -31,8 +30,6 @@ const (
 	togetherShare = 128
 	// upsertsMax is how many rows of ON CONFLICT are written together.
 	upsertsMax = 2048
-	// manyRows is from how many rows of one change on it pays to sort their keys, with those of the rows that follow.
-	manyRows = 16
 )
 
 // togetherBytes is how much memory rows take before they are written.
@@ -48,8 +45,6 @@ func (r *run) hold(e event) error {
 	e.order = len(r.waiting)
 	r.waiting, r.bytes = append(r.waiting, e), r.bytes+types.Footprint(e.frame)
 	if r.bytes > r.togetherBytes() || len(r.waiting) == tablewriter.RowsMax || e.Upsert != plan.NoPart && len(r.waiting) >= upsertsMax {
-		r.continues = true
-		defer func() { r.continues = false }()
 		return r.flush()
 	}
 	return nil
@@ -96,25 +91,24 @@ func (r *run) writeAll(events []event) error {
 }
 
 // change has the table writer store a batch of rows, by a part of the plan.
-func (r *run) change(of *plan.RowChange, part int, continues bool, fill func(*tablewriter.Batch) error) ([]tablewriter.Change, error) {
-	changes, err := r.tx.Change(r.ctx, txn.Rowset{Portal: &txn.Portal{Plan: r.plan.OfPart(part)}, Change: of, Tally: &r.tally, Continues: continues}, fill)
+func (r *run) change(of *plan.RowChange, part int, fill func(*tablewriter.Batch) error) ([]tablewriter.Change, error) {
+	changes, err := r.tx.Change(r.ctx, txn.Rowset{Portal: &txn.Portal{Plan: r.plan.OfPart(part)}, Change: of, Tally: &r.tally}, fill)
 	if !errors.Is(err, tablewriter.ErrModified) {
 		return changes, err
 	} else if r.tx.Writes() == r.writes {
-		return nil, script.Conflict(nil)
+		return nil, rowlocks.ErrUpdated()
 	}
 	verb := strings.ToLower(of.Event.Operation()) + "d"
 	if of.Merges {
 		verb = "updated or deleted"
 	}
-	return nil, pgerr.New(pgerr.TriggeredDataChangeViolation, "tuple to be %s was already modified by an operation triggered by the current command", verb).
-		WithHint("Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to other rows.")
+	return nil, txn.ErrModified(verb)
 }
 
 // write stores some rows of one change. An error that one of them has caused has the number of that row (pgerr.Error.Row).
 func (r *run) write(events []event) ([]tablewriter.Change, error) {
 	of, failed := events[0].RowChange, 0
-	changes, err := r.change(of, of.Write, r.continues && len(events) >= manyRows, func(b *tablewriter.Batch) error {
+	changes, err := r.change(of, of.Write, func(b *tablewriter.Batch) error {
 		failed = 0
 		b.Grow(len(events))
 		for i := range events {

@@ -150,7 +150,7 @@ func (r *run) Write(t exec.Turn, old exec.Row, new []types.Value) (err error) {
 		e.clearGenerated()
 	}
 	if e.frame.own(); old.Found && c.Relation.Stored() {
-		e.frame[plan.SlotPlace] = types.IntValue(r.tx.FoundPlace(old.Table, old.RowID))
+		e.frame[plan.SlotPlace] = types.IntValue(old.RowID)
 		if e.frame, err = r.complete(c, e.frame); err != nil {
 			return err
 		}
@@ -300,10 +300,6 @@ func (r *run) done(e event) error {
 		r.result.Changed++
 	}
 	row, old := r.shown(e, false), r.shown(e, true)
-	if row.RowID <= 0 && e.Relation.RowIDPrimaryKey() == nil && (row.Found || e.ShowsRowID) {
-		row.RowID = r.tx.RowAt(row.Table, row.RowID)
-		old.RowID = row.RowID
-	}
 	if e.moved {
 		old.Table, old.RowID = e.left.relation, e.left.row
 	}

@@ -69,7 +69,6 @@ func (r *run) upsert(stored, e event) error {
 	}
 	rival := rivalOf(e, func(in frame) {
 		in.take(e.Conflict.Find, found)
-		in[plan.SlotPlace] = types.IntValue(r.tx.Place(uint32(in[plan.SlotTable].Int64()), in[plan.SlotPlace].Int64()))
 	})
 	if r.changed.has(rival.place()) {
 		return errUpsertedTwice()
@@ -88,12 +87,12 @@ func (r *run) upsert(stored, e event) error {
 // findRival returns the row that is in the way of a new one, if any, once nobody else may take it away.
 func (r *run) findRival(e event) ([]types.Value, error) {
 	for k := e.Conflict; ; {
-		since := r.tx.Changes()
+		since := r.tx.Reads()
 		found, err := r.first(k.Find, e.frame)
 		if err != nil || found == nil || k.Event != 0 { // the query has locked it
 			return found, err
 		}
-		waits := r.tx.Claimant(r.plan).Awaiting(uint32(found[plan.SlotTable].Int64()), found[plan.SlotPlace].Int64())
+		waits := r.tx.Claimant(r.ctx, r.plan).Awaiting(uint32(found[plan.SlotTable].Int64()), found[plan.SlotPlace].Int64())
 		if again, err := r.tx.AwaitRows(r.ctx, r.plan, waits, since); err != nil || !again {
 			return found, err
 		}
@@ -103,7 +102,7 @@ func (r *run) findRival(e event) ([]types.Value, error) {
 // upsertAll is upsert for rows whose turns run no other statement.
 func (r *run) upsertAll(events []event) error {
 	var written []event
-	changes, err := r.change(events[0].RowChange, events[0].Upsert, false, func(b *tablewriter.Batch) error {
+	changes, err := r.change(events[0].RowChange, events[0].Upsert, func(b *tablewriter.Batch) error {
 		written = written[:0]
 		for _, e := range events {
 			done, err := r.addUpsert(b, e)

@@ -1,5 +1,5 @@
 // Package replay is what functions in a write may know of its session and of the schema: the
-// same in the workspace where it runs first and on every node that applies it.
+// same on the node where it runs first and on every node that applies it.
 package replay
 
 import (

@@ -53,18 +53,21 @@ func (s *Spool) written() int64 {
 	return s.file.Size()
 }
 
-// Append adds a copy of a record. After an error no other may be added.
+// Append adds a copy of a record. After an error the spool is as it was.
 func (s *Spool) Append(record []byte) (err error) {
+	before := len(s.tail)
 	s.tail = append(binary.AppendUvarint(s.tail, uint64(len(record))), record...)
 	if int64(len(s.tail)) <= s.memory {
 		return nil
 	}
 	if s.file == nil {
-		if s.file, err = s.space.Create(); err != nil {
-			return err
-		}
+		s.file, err = s.space.Create()
 	}
-	if err := s.file.WriteAt(s.tail, s.file.Size()); err != nil {
+	if err == nil {
+		err = s.file.WriteAt(s.tail, s.file.Size())
+	}
+	if err != nil {
+		s.tail = s.tail[:before]
 		return err
 	}
 	if s.tail, s.memory = s.tail[:0], bufferBytes; cap(s.tail) > 4*bufferBytes {
@@ -117,7 +120,13 @@ func (s *Spool) NewReader(at int64, ahead int) *Reader {
 func (r *Reader) Place() int64 { return r.at - int64(len(r.rest)) }
 
 // MoveTo goes to a place that Size has given.
-func (r *Reader) MoveTo(at int64) { r.at, r.rest = at, nil }
+func (r *Reader) MoveTo(at int64) {
+	if back := r.at - at; back >= 0 && back <= int64(len(r.buffer)) {
+		r.rest = r.buffer[int64(len(r.buffer))-back:]
+	} else {
+		r.at, r.rest, r.buffer = at, nil, r.buffer[:0]
+	}
+}
 
 // Next returns a record, which is valid until the next call; ok is false at the end.
 func (r *Reader) Next() (record []byte, ok bool, err error) {
@@ -137,7 +146,7 @@ func (r *Reader) Next() (record []byte, ok bool, err error) {
 		want := int(min(max(int64(r.ahead), int64(n)+int64(size)), end-from))
 		r.buffer = slices.Grow(r.buffer[:0], want)[:want]
 		if err := r.spool.readAt(r.buffer, from); err != nil {
-			r.MoveTo(from)
+			r.at, r.rest, r.buffer = from, nil, nil
 			return nil, false, err
 		}
 		r.at, r.rest = from+int64(want), r.buffer

@@ -1,7 +1,6 @@
 package sqlite
 
 import (
-	"errors"
 	"slices"
 
 	lib "modernc.org/sqlite/lib"
@@ -15,28 +14,7 @@ import (
 // are all in its primary key. Such a table can be filled in many transactions, while SQLite does not use it for the rows
 // that it is about. Then its row of sqlite_schema is made that of the index, and no page is copied.
 
-// IndexOrder returns how the index which a CREATE INDEX would make sorts by each key: a COLLATE clause and ASC or DESC.
-// It needs a write transaction, and changes nothing.
-func (c *Conn) IndexOrder(definition string) (order []string, err error) {
-	const savepoint = "order"
-	if err := c.Savepoint(savepoint); err != nil {
-		return nil, err
-	}
-	table, _, _ := IndexTerms(definition)
-	name, _ := IndexHead(definition)
-	if err = c.Clear([]string{table}); err == nil {
-		err = c.Exec(definition)
-	}
-	if err == nil {
-		order, err = c.keyOrder(name)
-	}
-	if !c.InTransaction() {
-		return nil, err
-	}
-	return order, errors.Join(err, c.RollbackTo(savepoint), c.Release(savepoint))
-}
-
-// keyOrder is IndexOrder for an index that is there, or for the primary key of a table WITHOUT ROWID.
+// keyOrder returns how an index, or the primary key of a table WITHOUT ROWID, sorts by each key: a COLLATE clause and ASC or DESC.
 func (c *Conn) keyOrder(name string) (order []string, err error) {
 	s, err := c.Prepare(`SELECT 'COLLATE ' || coll || iif("desc", ' DESC', ' ASC') FROM pragma_index_xinfo(?1) WHERE key ORDER BY seqno`)
 	if err != nil {

@@ -175,3 +175,22 @@ func literalOf(v types.Value) string {
 }
 
 func quoteText(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
+
+// RecordLayout returns the definition of a table that has lost all but some columns, and the name of each value in its records. That name is ""
+// for a dropped column and for the rowid, which are NULL there.
+func RecordLayout(text string, live []string) (_ string, values []string) {
+	d := parseDefinition(text)
+	var dropped []string
+	values = make([]string, len(d.columns))
+	for i, c := range d.columns {
+		switch {
+		case c.isRowID() || IsDropped(c.name):
+		case slices.Contains(live, c.name):
+			values[i] = c.name
+		default:
+			dropped = append(dropped, c.name)
+		}
+	}
+	d.columns = d.over(d, dropped)
+	return d.String(), values
+}

@@ -73,7 +73,6 @@ type Conn struct {
 	walBuffer *walBuffer
 	cutFile   func() error // what EmptyWAL has left to CutFile, or nil
 	temporary temporary
-	local     local
 	pending   *pending             // nil but after PostponeKeys
 	readings  []*Reading           // the queries that have cursors of their own
 	scanning  *longScan            // the scan for which pages are being read ahead, or nil

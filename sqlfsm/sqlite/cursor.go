@@ -17,18 +17,15 @@ import (
 // SQLite loads the pages and moves between them. Within a page the cells are read here, and so are the keys of an index
 // compared: that spares the calls for each row. https://sqlite.org/fileformat2.html#b_tree_pages
 //
-// A write to the tree, or a rollback to a savepoint, takes the position from SQLite's cursor. Both happen only in a
-// workspace. There the cursor keeps a copy of its entry, and finds its place again by that.
+// The connection must not change the tree while the cursor is open.
 type treeCursor struct {
 	conn   *Conn
 	p      uintptr // the BtCursor; 0 once it is closed
 	tree   *storage.Tree
-	file   uintptr // the Btree of its database
 	root   uint32
 	table  *lib.TTable // only valid until the next statement of the connection
 	index  *lib.TIndex // likewise; nil for a table
 	fields int         // of an entry of an index; 0 for a table
-	copies bool        // the connection may change the page of the entry
 	use    storage.Use
 	rows   int64 // how many entries it has stood on
 	scan   longScan
@@ -37,7 +34,6 @@ type treeCursor struct {
 	rowid  int64  // of a table's entry
 	record []byte // the part of the entry's record that is in its page; for an index the whole record
 	size   int    // of the whole record
-	copied []byte // memory for record, where it copies
 	spare  []byte // SQLite's memory for the parts of a record that are in overflow pages
 }
 
@@ -48,7 +44,7 @@ func (k *treeCursor) open() error {
 	if k.fields > 0 {
 		keys = k.p // SQLite asks only that there is a description of the keys: it compares none for this cursor
 	}
-	return cursorError(openCursor(k.conn.tls, k.file, k.root, 0, keys, k.p))
+	return cursorError(openCursor(k.conn.tls, k.conn.tree(), k.root, 0, keys, k.p))
 }
 
 func (k *treeCursor) close() {
@@ -68,10 +64,9 @@ func cursorError(rc int32) error {
 
 // Seek implements storage.Cursor.
 func (k *treeCursor) Seek(key []types.Value, beyond, backward bool) (found bool, err error) {
-	if err := k.revive(); err != nil {
-		return false, err
-	}
 	switch {
+	case k.p == 0:
+		return false, ErrClosed
 	case len(key) == 0:
 		return k.toEnd(backward)
 	case k.fields > 0:
@@ -82,23 +77,6 @@ func (k *treeCursor) Seek(key []types.Value, beyond, backward bool) (found bool,
 		return false, nil
 	}
 	return k.toEnd(backward)
-}
-
-// revive opens the cursor anew if a rollback to a savepoint has undone DDL: SQLite ends all cursors then.
-func (k *treeCursor) revive() error {
-	if k.p == 0 {
-		return ErrClosed
-	}
-	b := at[lib.TBtCursor](k.p)
-	if b.FeState != lib.CURSOR_FAULT {
-		return nil
-	}
-	if !k.conn.InTransaction() {
-		return cursorError(b.FskipNext)
-	}
-	closeCursor(k.conn.tls, k.p)
-	*b = lib.TBtCursor{}
-	return k.open()
 }
 
 func (k *treeCursor) toEnd(last bool) (bool, error) {
@@ -203,7 +181,7 @@ func (k *treeCursor) Step(backward bool) (bool, error) {
 	}
 	b := at[lib.TBtCursor](k.p)
 	if b.FeState != lib.CURSOR_VALID {
-		return k.stepFromCopy(backward)
+		return false, cursorError(lib.SQLITE_ABORT)
 	}
 	next := int(b.Fix) + 1
 	if backward {
@@ -232,21 +210,6 @@ func (k *treeCursor) stepBySQLite(backward bool) (bool, error) {
 	return k.arrive()
 }
 
-// stepFromCopy is Step for a cursor that has lost its position.
-func (k *treeCursor) stepFromCopy(backward bool) (bool, error) {
-	if !k.copies {
-		return false, cursorError(lib.SQLITE_ABORT)
-	}
-	if k.fields == 0 {
-		return k.Seek([]types.Value{types.IntValue(k.rowid)}, true, backward)
-	}
-	key := make([]types.Value, k.fields)
-	r := recordReader{record: append([]byte(nil), k.record...)}
-	for i := 0; r.next(&key[min(i, len(key)-1)]); i++ {
-	}
-	return k.Seek(key, true, backward)
-}
-
 // Reject implements storage.Cursor.
 func (k *treeCursor) Reject() { k.rows-- }
 
@@ -255,10 +218,6 @@ func (k *treeCursor) arrive() (bool, error) {
 	k.rows++
 	if err := k.load(); err != nil {
 		return false, err
-	}
-	if k.copies {
-		k.copied = append(k.copied[:0], k.record...)
-		k.record = k.copied
 	}
 	return true, nil
 }
@@ -375,3 +334,6 @@ func (k *treeCursor) RowID() int64 {
 	}
 	return rowid.Int64()
 }
+
+// Until implements storage.Cursor. A stored tree has no entries to pass over, so the key saves nothing.
+func (k *treeCursor) Until([]types.Value) {}

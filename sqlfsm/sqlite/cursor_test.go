@@ -1,7 +1,6 @@
 package sqlite
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -96,22 +95,6 @@ func TestCursorsReadWhatStatementsDo(t *testing.T) {
 		if len(want) == 0 || !slices.EqualFunc(got, want, func(a, b []types.Value) bool { return slices.EqualFunc(a, b, types.Value.Identical) }) {
 			t.Errorf("%s: %d rows differ from the statement's %d", w.rest, len(got), len(want))
 		}
-	}
-}
-
-// In a workspace, a function of a query may write to the table that the query reads.
-func TestCursorsOutliveWrites(t *testing.T) {
-	path := tempPath(t)
-	mustExec(t, openFile(t, path), cursorTable)
-	_, c := openWorkspace(t, path)
-	r := beginReading(t, c)
-	for _, tree := range []*storage.Tree{tableTree, indexTree} {
-		mustExec(t, c, "SAVEPOINT p")
-		seen := walk(t, r, tree, "rowid", nil, false, false, func(rowid int64) { mustExec(t, c, fmt.Sprint("DELETE FROM t WHERE id = ", rowid)) })
-		if left := selected(t, c, "SELECT id FROM t"); len(seen) != 600 || left != nil {
-			t.Errorf("%s: %d rows are read, and %d are left", tree.Name, len(seen), len(left))
-		}
-		mustExec(t, c, "ROLLBACK TO p")
 	}
 }
 

@@ -9,7 +9,6 @@
 //     schema (schema.go, foreignkeys.go), and the index of the WAL, on which a workspace rests (overlay.go).
 //   - It writes pages and free lists (pages.go, shrink.go, pack.go, unlink.go, graft.go).
 //   - It changes compiled programs (keywrites.go, schema.go), and builds the hash table of functions (functiontable.go).
-//   - It attaches a database whose file it serves itself, and lets that change places with the main one (local.go).
 //
 // The tests of this package are the conformance suite for a new version of either module. docs/hacking.md has the
 // steps of such an upgrade.

@@ -59,13 +59,6 @@ func (c *Conn) ForgiveForeignKeys() {
 	db.FnDeferredCons, db.FnDeferredImmCons = 0, 0
 }
 
-// FloorForeignKeys raises a negative count to zero. SQLite also counts down for an orphan that an earlier transaction
-// has left, when that row is deleted or gets its parent. A negative count would hide the next violation.
-func (c *Conn) FloorForeignKeys() {
-	db := at[lib.Tsqlite3](c.db)
-	db.FnDeferredCons, db.FnDeferredImmCons = max(db.FnDeferredCons, 0), max(db.FnDeferredImmCons, 0)
-}
-
 // DeclaredDeferred tells of each foreign key of a table whether it is INITIALLY DEFERRED, by its id in PRAGMA foreign_key_list.
 func (c *Conn) DeclaredDeferred(table string) (deferred []bool, err error) {
 	found, err := c.parsedTable(table)

@@ -50,29 +50,10 @@ func unlinkTable(tls *libc.TLS, db uintptr, database int32, name uintptr)
 //go:linkname unlinkTrigger modernc.org/sqlite/lib._sqlite3UnlinkAndDeleteTrigger
 func unlinkTrigger(tls *libc.TLS, db uintptr, database int32, name uintptr)
 
-// parseSchemas parses those of all databases of a connection that are not parsed yet.
-//
-//go:linkname parseSchemas modernc.org/sqlite/lib._sqlite3Init
-func parseSchemas(tls *libc.TLS, db, message uintptr) int32
-
-// Attached databases
-
-//go:linkname openTree modernc.org/sqlite/lib._sqlite3BtreeOpen
-func openTree(tls *libc.TLS, vfs, name, db, into uintptr, flags, vfsFlags int32) int32
-
-//go:linkname closeTree modernc.org/sqlite/lib._sqlite3BtreeClose
-func closeTree(tls *libc.TLS, tree uintptr) int32
-
 //go:linkname schemaOf modernc.org/sqlite/lib._sqlite3SchemaGet
 func schemaOf(tls *libc.TLS, db, tree uintptr) uintptr
 
-//go:linkname dropClosedDatabases modernc.org/sqlite/lib._sqlite3CollapseDatabaseArray
-func dropClosedDatabases(tls *libc.TLS, db uintptr)
-
 // Statements and their memory
-
-//go:linkname allocateForConnection modernc.org/sqlite/lib._sqlite3DbMallocZero
-func allocateForConnection(tls *libc.TLS, db uintptr, bytes uint64) uintptr
 
 //go:linkname stepOnce modernc.org/sqlite/lib._sqlite3Step
 func stepOnce(tls *libc.TLS, statement uintptr) int32

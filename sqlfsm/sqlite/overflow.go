@@ -1,6 +1,8 @@
 package sqlite
 
 import (
+	"io"
+
 	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
 
@@ -22,9 +24,9 @@ type overflow struct {
 	space *spill.Space // nil: all pages stay in memory
 	limit int64
 	grown bool
-	// stored has the changed pages that the cache has given away. It is a draft of file. Both are nil until the workspace has grown.
-	stored  *spill.Draft
-	file    *spill.Pages
+	// file has the changed pages that the cache has given away, at their offsets. It is nil before the first.
+	file    *spill.File
+	offsets map[uint32]int64
 	failure error // of their file, or of the journal
 
 	usual uintptr // the pager's own getter, while get has its place; else 0
@@ -49,7 +51,7 @@ func (o *Overlay) stress(tls *libc.TLS, _, page uintptr) int32 {
 		o.grow()
 	case p.FpDirtyPrev == 0 && p.FpDirtyNext == 0: // without any changed page SQLite reads long values straight from its file
 	default:
-		if err := o.stored.Write(p.Fpgno, view(p.FpData, PageSize)); err != nil {
+		if err := o.writePage(p.Fpgno, view(p.FpData, PageSize)); err != nil {
 			o.failure = err
 			o.conn.FailLater(err)
 		} else {
@@ -71,13 +73,12 @@ func (o *Overlay) grow() {
 		journal := at[lib.TMemJournal](pager.Fsjfd)
 		journal.FnSpill, journal.FpVfs = 1, c.temporary.vfs
 	}
-	o.file = o.space.NewPages(PageSize, 0)
-	o.stored = o.file.Draft()
+	o.offsets = map[uint32]int64{}
 	o.usual, pager.FxGet = pager.FxGet, kept(c, getter(o.get))
 }
 
 func (o *Overlay) get(tls *libc.TLS, pager uintptr, page uint32, into uintptr, flags int32) int32 {
-	if flags&lib.PAGER_GET_NOCONTENT != 0 || !o.stored.Has(page) {
+	if _, stored := o.offsets[page]; !stored || flags&lib.PAGER_GET_NOCONTENT != 0 {
 		return callable[getter](o.usual)(tls, pager, page, into, flags)
 	}
 	return o.fetch(tls, pager, page, into)
@@ -101,11 +102,31 @@ func (o *Overlay) fetch(tls *libc.TLS, pager uintptr, page uint32, into uintptr)
 		return lib.SQLITE_OK
 	}
 	p.FpPager = pager
-	err := o.stored.Read(page, 0, view(p.FpData, PageSize))
+	err := o.readPage(page, view(p.FpData, PageSize))
 	if err == nil {
 		return lib.SQLITE_OK
 	}
 	cacheDrop(tls, *result)
 	*result, o.conn.fault, o.failure = 0, err, err
 	return lib.SQLITE_INTERRUPT // which ends the transaction of a write, and is no fault of the node
+}
+
+func (o *overflow) writePage(page uint32, data []byte) (err error) {
+	if o.file == nil {
+		if o.file, err = o.space.Create(); err != nil {
+			return err
+		}
+	}
+	if _, stored := o.offsets[page]; !stored {
+		o.offsets[page] = int64(len(o.offsets)) * PageSize
+	}
+	return o.file.WriteAt(data, o.offsets[page])
+}
+
+func (o *overflow) readPage(page uint32, into []byte) error {
+	n, err := o.file.ReadAt(into, o.offsets[page])
+	if err == nil && n < len(into) {
+		return io.ErrUnexpectedEOF
+	}
+	return err
 }

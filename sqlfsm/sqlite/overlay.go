@@ -11,7 +11,7 @@ import (
 
 // A workspace: a private, writable view of a read snapshot
 //
-// An interactive transaction must write, see its writes, use savepoints and
+// A rehearsal must write, see its writes, use savepoints and
 // even change the schema, while the one real writer goes on and other
 // workspaces do the same; and nothing of it may reach the file.
 //
@@ -205,10 +205,6 @@ func (o *Overlay) Begin() error {
 func (o *Overlay) End() error {
 	c := o.conn
 	c.dropKeys()
-	defer c.detachLocal()
-	if c.local.draft.Discard(); c.HasLocal() && c.config.Schema != nil && len(c.schema.altered) == 0 {
-		at[lib.Tsqlite3](c.db).FmDbFlags &^= lib.DBFLAG_SchemaChange // The main schema is as it was parsed.
-	}
 	if len(c.schema.altered) > 0 && o.cookie != 0 && c.InTransaction() {
 		return c.schema.undo(o.cookie)
 	}
@@ -253,10 +249,9 @@ func (o *Overlay) showIndex() {
 // without auto_vacuum.
 const reserveSQL = "PRAGMA incremental_vacuum"
 
-// The bits Vdbe.expired, their value for a statement that has to be prepared again, and that after OP_Expire in a PRAGMA.
+// The bits Vdbe.expired, and their value after OP_Expire in a PRAGMA.
 const (
 	expiredMask    = 3
-	expiredNow     = 1
 	expiredAdvised = 2
 )
 
@@ -317,24 +312,8 @@ func (o *Overlay) reserve(stale bool) error {
 
 // free gives back what a closed connection has had.
 func (o *Overlay) free() {
-	o.conn.local.draft.Discard()
-	o.file.Close()
-	libc.Xfree(o.conn.tls, o.memory)
-}
-
-// ChangedBytes returns about the size of the changed pages: those that are inherited or in the temporary file, and those that the
-// page caches of the main and the temporary database cannot give away.
-func (o *Overlay) ChangedBytes() int64 {
-	db := at[lib.Tsqlite3](o.conn.db)
-	pages := int64(o.stored.Len())
-	for i := range min(int(db.FnDb), 2) {
-		tree := at[lib.TDb](db.FaDb + uintptr(i)*unsafe.Sizeof(lib.TDb{})).FpBt
-		if tree == 0 {
-			continue
-		}
-		pager := at[lib.TPager](at[lib.TBtShared](at[lib.TBtree](tree).FpBt).FpPager)
-		cache := at[lib.TPCache1](at[lib.TPCache](pager.FpPCache).FpCache)
-		pages += int64(cache.FnPage) - int64(cache.FnRecyclable)
+	if o.file != nil {
+		o.file.Close()
 	}
-	return pages * PageSize
+	libc.Xfree(o.conn.tls, o.memory)
 }

@@ -64,9 +64,6 @@ func (c *Conn) PostponeKeys() {
 	}
 }
 
-// PostponesKeys tells whether it does.
-func (c *Conn) PostponesKeys() bool { return c.pending != nil }
-
 // StoreKeys ends PostponeKeys. If it fails the transaction is rolled back.
 func (c *Conn) StoreKeys() error {
 	p := c.pending

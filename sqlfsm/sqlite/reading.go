@@ -40,26 +40,7 @@ func (c *Conn) BeginReading() (*Reading, error) {
 	return r, nil
 }
 
-// MissingIndexes returns the names of those among some indexes that the state of the connection's transaction lacks, because they
-// were created after it. The newest state, which a query reads outside of a transaction, has all.
-func (c *Conn) MissingIndexes(indexes []*storage.Tree) (names []string, err error) {
-	if len(indexes) == 0 || !c.InTransaction() {
-		return nil, nil
-	}
-	r, err := c.BeginReading()
-	if err != nil {
-		return nil, err
-	}
-	defer r.End(nil)
-	for _, tree := range indexes {
-		if !r.Has(tree) {
-			names = append(names, tree.Name)
-		}
-	}
-	return names, nil
-}
-
-// Has tells whether the state has a table or an index.
+// Has implements storage.Snapshot.
 func (r *Reading) Has(tree *storage.Tree) bool {
 	if tree.Keys == nil {
 		return r.conn.tableNamed(tree.Name) != nil
@@ -71,10 +52,7 @@ func (r *Reading) Has(tree *storage.Tree) bool {
 // Open implements storage.Snapshot.
 func (r *Reading) Open(tree *storage.Tree, use storage.Use) (storage.Cursor, error) {
 	c := r.conn
-	if err := c.ensureSchema(); err != nil {
-		return nil, err
-	}
-	k := &treeCursor{conn: c, tree: tree, use: use, copies: c.overlay != nil}
+	k := &treeCursor{conn: c, tree: tree, use: use}
 	if tree.Keys == nil {
 		if k.table = c.tableNamed(tree.Name); k.table == nil || k.table.Ftnum == 0 {
 			return nil, definitionError("no such table: " + tree.Name)
@@ -88,14 +66,12 @@ func (r *Reading) Open(tree *storage.Tree, use storage.Use) (storage.Cursor, err
 			return nil, definitionError(fmt.Sprintf("index %s is in another order than the catalog says", tree.Name))
 		}
 		k.table, k.root, k.fields = at[lib.TTable](k.index.FpTable), k.index.Ftnum, int(k.index.FnColumn)
-		if err := c.storePendingKeys(k.root); err != nil {
-			return nil, err
-		}
+
 	}
 	if k.p = libc.Xcalloc(c.tls, 1, libc.Tsize_t(cursorSize(c.tls))); k.p == 0 {
 		return nil, errNoMemory
 	}
-	k.file, r.cursors = c.treeOf(k.table), append(r.cursors, k)
+	r.cursors = append(r.cursors, k)
 	return k, k.open()
 }
 
@@ -133,35 +109,6 @@ func (r *Reading) closeCursors() {
 		k.close()
 	}
 	r.cursors = nil
-}
-
-// storePendingKeys gives the indexes the keys that wait for them, if the index with a root is among these.
-func (c *Conn) storePendingKeys(root uint32) error {
-	p := c.pending
-	if p == nil {
-		return nil
-	}
-	for _, i := range p.indexes {
-		if i.root == root {
-			p.undoable = p.undoable || p.writer != nil && p.first > 0
-			p.store(c, p.count)
-			break
-		}
-	}
-	return p.err
-}
-
-// ensureSchema has SQLite parse the schema if it has forgotten it. That happens in the middle of a query when a function rolls back to
-// a savepoint, and any change of a schema has come before, even of the temporary one.
-func (c *Conn) ensureSchema() error {
-	if c.schema.parsed().FschemaFlags&lib.DB_SchemaLoaded != 0 {
-		return nil
-	}
-	s, _, err := c.compile(pinSQL, 0)
-	if err == nil {
-		s.finalize()
-	}
-	return err
 }
 
 // lookUp finds a name in the parsed schema by one of SQLite's functions, and returns 0 where it is not there.

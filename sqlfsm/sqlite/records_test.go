@@ -2,10 +2,14 @@ package sqlite
 
 import (
 	"bytes"
+	"encoding/binary"
 	"math"
 	"slices"
 	"strings"
 	"testing"
+
+	"modernc.org/libc"
+	lib "modernc.org/sqlite/lib"
 
 	"polyreme/pgsql/types"
 )
@@ -79,4 +83,41 @@ func TestRecordsOfValues(t *testing.T) {
 			t.Errorf("%d values: a record of %d bytes, want %d", width, len(got), len(want))
 		}
 	}
+}
+
+// ReadRecords gives take those of a tree in order, as lists that end when they are full. Each is valid for the call.
+func (c *Conn) ReadRecords(t Tree, full func(bytes, records int) bool, take func(list []byte, records int) error) error {
+	f := &pages{Conn: c}
+	var list []byte
+	f.withCursor(t.root, 0, func(cursor uintptr) {
+		if !f.check(cursorFirst(f.tls, cursor, f.scratch)) || *at[int32](f.scratch) != 0 {
+			return
+		}
+		for records, last := 1, false; !last && f.err == nil; records++ {
+			var rowid int64
+			if !t.Keyed {
+				rowid = cursorRowID(f.tls, cursor)
+			}
+			size := payloadSize(f.tls, cursor)
+			list = f.appendPayload(binary.AppendVarint(binary.AppendUvarint(list, uint64(size)), rowid), cursor, size)
+			rc := cursorNext(f.tls, cursor, 0)
+			if last = rc == lib.SQLITE_DONE; f.err == nil && (last || f.check(rc) && full(len(list), records)) {
+				f.err, list, records = take(list, records), list[:0], 0
+			}
+		}
+	})
+	return f.err
+}
+
+// appendPayload appends the record at a cursor, which has so many bytes.
+func (f *pages) appendPayload(dst []byte, cursor uintptr, size uint32) []byte {
+	if local := payloadFetch(f.tls, cursor, f.scratch); *at[uint32](f.scratch) >= size {
+		return append(dst, view(local, int(size))...)
+	}
+	whole := libc.Xmalloc(f.tls, libc.Tsize_t(size))
+	defer libc.Xfree(f.tls, whole)
+	if whole == 0 && !f.check(lib.SQLITE_NOMEM) || !f.check(readPayload(f.tls, cursor, 0, size, whole)) {
+		return dst
+	}
+	return append(dst, view(whole, int(size))...)
 }

@@ -62,10 +62,10 @@ func firstCellFrom(page *lib.TMemPage, rowid int64, in rowidRange) (int, rowidRa
 	return low, in
 }
 
-// seekRow is Seek in a table. On a connection that does not write it stays in the leaf of its last search if that has the rowid.
+// seekRow is Seek in a table. It stays in the leaf of its last search if that has the rowid.
 func (k *treeCursor) seekRow(rowid int64, beyond, backward bool) (bool, error) {
 	b, in := at[lib.TBtCursor](k.p), k.leaf.rowidRange
-	if k.copies || b.FeState != lib.CURSOR_VALID || at[lib.TMemPage](b.FpPage).Fpgno != k.leaf.page || rowid <= in.above || rowid > in.upTo {
+	if b.FeState != lib.CURSOR_VALID || at[lib.TMemPage](b.FpPage).Fpgno != k.leaf.page || rowid <= in.above || rowid > in.upTo {
 		if found, err := k.toRoot(); !found {
 			return false, err
 		}

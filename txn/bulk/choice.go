@@ -4,27 +4,26 @@ import (
 	"slices"
 
 	"polyreme/sqlfsm/sqlite"
-	"polyreme/txn/script"
+	"polyreme/txn/changeset"
 )
 
 // Table is one that a transaction has changed.
 type Table struct {
 	OID     uint32
-	Changes script.Weight
+	Changes changeset.Weight
 	Size    sqlite.TableSize // afterwards; its bytes include those of inverted indexes
 	// Postings is about how many keys each row has in these.
 	Postings int64
 	// Streamed tells that the change stream needs each row that has changed. A table that is replaced shows none.
 	Streamed bool
-	// Numbered tells that DDL has given its rows the values of a sequence.
-	Numbered bool
+	// Unlike tells that a copy would have other keys than apply computes for one of its indexes.
+	Unlike bool
 }
 
 // Sizes are what a Choice goes by.
 type Sizes struct {
-	Tables  []Table
-	Dirties int64 // the bytes of all pages that the transaction has changed
-	Large   int64 // the bytes from which on a table counts as large
+	Tables []Table
+	Large  int64 // the bytes from which on a table counts as large
 }
 
 // Choice has the tables that go ahead of an entry whole, and those of which only the row changes do. The entry has all others.
@@ -63,7 +62,7 @@ func Choose(s Sizes, patchable func(Choice) func(table uint32) bool) Choice {
 		t := &s.Tables[i]
 		switch tables[t.OID] = t; {
 		case t.work() < long/partsMax:
-		case t.Size.Bytes > copyFactor*t.work() || t.Streamed:
+		case t.Size.Bytes > copyFactor*t.work() || t.Streamed || t.Unlike:
 			c.Patched = append(c.Patched, t.OID)
 		default:
 			c.Whole = append(c.Whole, t.OID)
@@ -74,7 +73,7 @@ func Choose(s Sizes, patchable func(Choice) func(table uint32) bool) Choice {
 	for _, oid := range wanted {
 		if fits(oid) {
 			c.Patched = append(c.Patched, oid)
-		} else if t := tables[oid]; t.work() >= long && !t.Streamed {
+		} else if t := tables[oid]; t.work() >= long && !t.Streamed && !t.Unlike {
 			c.Whole = append(c.Whole, oid)
 		}
 	}
@@ -88,30 +87,37 @@ func Choose(s Sizes, patchable func(Choice) func(table uint32) bool) Choice {
 	if short(c.Whole) {
 		c.Whole = nil
 	}
-	c.keepTogether(s.Tables)
-	if scattered := c.Whole == nil && s.Dirties > pagesFactor*long; short(c.Patched) && !scattered {
+	if scattered := c.Whole == nil && s.Dirties() > pagesFactor*long; short(c.Patched) && !scattered {
 		c.Patched = nil
 	}
 	return c
 }
 
-// keepTogether has either all Numbered tables go whole, or none. In the log the DDL draws no values for a table that goes whole, so it would give
-// that table's values to the rows of the next one.
-func (c *Choice) keepTogether(tables []Table) {
-	var all []uint32
-	streamed := false
-	for _, t := range tables {
-		if t.Numbered {
-			all, streamed = append(all, t.OID), streamed || t.Streamed
+// Dirties estimates the bytes of the pages that applying all changes writes. A key that comes or goes may have a page of its own, up to the
+// size of its table if that is known.
+func (s Sizes) Dirties() (bytes int64) {
+	for _, t := range s.Tables {
+		pages := (t.Changes.Jumps + t.Changes.Rows()*int64(t.Size.Indexes)) * sqlite.PageSize
+		if t.Size.Bytes > 0 {
+			pages = min(pages, t.Size.Bytes)
+		}
+		bytes += max(t.Changes.Stored, pages)
+	}
+	return bytes
+}
+
+// MayBeLong tells whether Choose might send anything ahead. Of the sizes of the tables it needs only how many indexes they have.
+func (s Sizes) MayBeLong() bool {
+	work, long := int64(0), longInLarge*s.Large
+	for i := range s.Tables {
+		if work += s.Tables[i].work(); s.Tables[i].Changes.Builds {
+			return true
 		}
 	}
-	numbered := func(oid uint32) bool { return slices.Contains(all, oid) }
-	if !slices.ContainsFunc(c.Whole, numbered) {
-		return
-	}
-	if c.Whole = slices.DeleteFunc(c.Whole, numbered); !streamed {
-		c.Whole, c.Patched = append(c.Whole, all...), slices.DeleteFunc(c.Patched, numbered)
-	} else if len(c.Whole) == 0 {
-		c.Whole = nil
-	}
+	return work >= long || s.Dirties() > pagesFactor*long
+}
+
+// OnlyDeletes tells whether no row is written.
+func (s Sizes) OnlyDeletes() bool {
+	return !slices.ContainsFunc(s.Tables, func(t Table) bool { return t.Changes.Inserted+t.Changes.Updated > 0 || t.Changes.Builds })
 }

@@ -5,14 +5,14 @@ import (
 	"testing"
 
 	"polyreme/sqlfsm/sqlite"
-	"polyreme/txn/script"
+	"polyreme/txn/changeset"
 )
 
 const megabyte = 1 << 20
 
 // changed is a table of so many megabytes, of which a transaction has written so many.
 func changed(oid uint32, size, written float64) Table {
-	return Table{OID: oid, Changes: script.Weight{Bytes: int64(written * megabyte)}, Size: sqlite.TableSize{Bytes: int64(size * megabyte)}}
+	return Table{OID: oid, Changes: changeset.Weight{Bytes: int64(written * megabyte)}, Size: sqlite.TableSize{Bytes: int64(size * megabyte)}}
 }
 
 func TestChoose(t *testing.T) {
@@ -23,7 +23,6 @@ func TestChoose(t *testing.T) {
 	for _, k := range []struct {
 		name      string
 		tables    []Table
-		dirties   int64
 		noPatches bool
 		want      Choice
 	}{
@@ -32,7 +31,7 @@ func TestChoose(t *testing.T) {
 		{name: "a small part of a table", tables: []Table{changed(1, 41, 5)}, want: Choice{Patched: []uint32{1}}},
 		{name: "both", tables: []Table{changed(1, 5, 5), changed(2, 1000, 5)}, want: Choice{Whole: []uint32{1}, Patched: []uint32{2}}},
 		{name: "tables that are long together", tables: []Table{changed(1, 2, 2), changed(2, 2, 2), changed(3, 1, 0.01)}, want: Choice{Whole: []uint32{1, 2}}},
-		{name: "few rows on many pages", tables: []Table{changed(1, 1000, 0.1)}, dirties: 33 * megabyte, want: Choice{Patched: []uint32{1}}},
+		{name: "few rows on many pages", tables: with(changed(1, 1000, 0.1), func(t *Table) { t.Changes.Jumps = 33 * megabyte / sqlite.PageSize }), want: Choice{Patched: []uint32{1}}},
 		{name: "DDL rules the patch out", tables: []Table{changed(1, 1000, 5), changed(2, 1000, 3)}, noPatches: true, want: Choice{Whole: []uint32{1}}},
 		{name: "a new index", tables: with(changed(1, 5, 0), func(t *Table) { t.Changes.Builds = true }), want: Choice{Whole: []uint32{1}}},
 		{
@@ -42,7 +41,7 @@ func TestChoose(t *testing.T) {
 		{name: "a streamed table", tables: with(changed(1, 5, 5), func(t *Table) { t.Streamed = true }), want: Choice{Patched: []uint32{1}}},
 		{name: "a streamed table without a patch", tables: with(changed(1, 5, 5), func(t *Table) { t.Streamed = true }), noPatches: true},
 	} {
-		got := Choose(Sizes{Tables: k.tables, Dirties: k.dirties, Large: megabyte}, func(Choice) func(uint32) bool {
+		got := Choose(Sizes{Tables: k.tables, Large: megabyte}, func(Choice) func(uint32) bool {
 			return func(uint32) bool { return !k.noPatches }
 		})
 		if !slices.Equal(got.Whole, k.want.Whole) || !slices.Equal(got.Patched, k.want.Patched) {

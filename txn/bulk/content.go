@@ -20,8 +20,9 @@ func Full(bytes, records int, pieceBytes int64) bool {
 	return int64(bytes+records*recordOverhead) >= pieceBytes
 }
 
-// Lister makes lists of the records for the first tree of a build.
+// Lister makes lists of the records for one tree of a build.
 type Lister struct {
+	Tree       int
 	PieceBytes int64
 	Take       func(List) error // The list is valid for the call.
 
@@ -43,6 +44,7 @@ func (l *Lister) Flush() error {
 	if l.list = (List{Bytes: list.Bytes[:0]}); list.Records == 0 {
 		return nil
 	}
+	list.Tree = l.Tree
 	return l.Take(list)
 }
 

@@ -6,7 +6,6 @@ import (
 	"maps"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/raftlog"
 	"polyreme/service/statistics"
 	"polyreme/sqlfsm"
 )
@@ -58,16 +57,14 @@ func (s *State) Sequences() (all []catalog.SequenceRestart) {
 	return all
 }
 
-func (s *State) counter(oid uint32) (sqlfsm.Counter, func() string) {
-	r := s.relations.Relation(oid)
+func counterOf(r *catalog.Relation) (sqlfsm.Counter, func() string) {
 	d := r.Sequence
 	return sqlfsm.Counter{Increment: d.Increment, Min: d.Min, Max: d.Max, Cycle: d.Cycle}, func() string { return r.Name }
 }
 
-// NextValue is nextval of a local sequence.
-func (s *State) NextValue(oid uint32) (value int64, err error) {
-	at := s.sequences[oid]
-	if counter, name := s.counter(oid); !at.Called {
+// Next is nextval of a sequence that is at the position.
+func (at *Sequence) Next(r *catalog.Relation) (value int64, err error) {
+	if counter, name := counterOf(r); !at.Called {
 		value = at.Value
 	} else if value, err = counter.After(at.Value, name); err != nil {
 		return 0, err
@@ -76,13 +73,13 @@ func (s *State) NextValue(oid uint32) (value int64, err error) {
 	return value, nil
 }
 
-// SetValue is setval of a local sequence.
-func (s *State) SetValue(oid uint32, value int64, called bool) error {
-	counter, name := s.counter(oid)
+// Set is setval of a sequence that is at the position.
+func (at *Sequence) Set(r *catalog.Relation, value int64, called bool) error {
+	counter, name := counterOf(r)
 	if err := counter.Check(value, name); err != nil {
 		return err
 	}
-	*s.sequences[oid] = Sequence{value, called}
+	*at = Sequence{value, called}
 	return nil
 }
 
@@ -113,6 +110,24 @@ func (s *State) Define(relations *catalog.Local, restarts []catalog.SequenceRest
 	return next
 }
 
+// Rebased returns onto with the DDL that has made s of from. It returns nil if both have changed one relation.
+func (s *State) Rebased(from, onto *State) *State {
+	if from == onto {
+		return s
+	}
+	relations := s.relations.Rebased(from.relations, onto.relations)
+	if relations == nil {
+		return nil
+	}
+	next := onto.Define(relations, nil)
+	for oid, at := range s.sequences { // in any order: each for itself
+		if at != from.sequences[oid] {
+			next.sequences[oid] = at
+		}
+	}
+	return next
+}
+
 // changedColumns returns the columns that a table has lost, or that have got another type or collation.
 func changedColumns(was, is *catalog.Relation) (nums []int16) {
 	for _, c := range was.LiveColumns() {
@@ -130,11 +145,9 @@ func (s *State) Analyzed(table uint32, found *statistics.Local) *State {
 	return next
 }
 
-// Show returns the operations after which system catalogs that show one state show another. The positions of sequences are left out.
-func Show(cat *catalog.Catalog, from, to *State) (operations []raftlog.Operation) {
-	for _, op := range cat.With(from.Relations()).LocalOperations(to.Relations()) {
-		operations = append(operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: op.SQL, Params: op.Params, Sets: op.Sets, Sequences: true})
-	}
+// Show returns the operations after which system catalogs that show one state show another.
+func Show(cat *catalog.Catalog, from, to *State) []catalog.Op {
+	operations := cat.With(from.Relations()).LocalOperations(to.Relations())
 	for _, r := range to.Relations().Relations() {
 		if found := to.Statistics(r.OID); found != nil && found != from.Statistics(r.OID) {
 			operations = append(operations, found.Operations...)

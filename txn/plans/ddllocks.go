@@ -16,7 +16,7 @@ import (
 // ofSchemaChange adds the locks of DDL: of the relations that it names, then of those that change with them.
 func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 	d := ddlOf(stmt)
-	if _, index := stmt.(*ast.IndexStmt); index && st.Scans != nil { // It writes its keys into the rows, also with CONCURRENTLY.
+	if _, index := stmt.(*ast.IndexStmt); index && st.Work.Scans != nil { // It writes its keys into the rows, also with CONCURRENTLY.
 		d.mode, d.names[0].mode = locks.ShareRowExclusive, locks.ShareRowExclusive
 	}
 	all := slices.Concat(st.ReadsRelations, st.Changes)
@@ -50,8 +50,8 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 			l.add(oid, locks.AccessExclusive)
 		}
 	}
-	for _, oid := range st.Restarts {
-		l.add(oid, locks.ShareRowExclusive)
+	for _, r := range st.Restarts {
+		l.add(r.Sequence, locks.ShareRowExclusive)
 	}
 	if st.Clears {
 		return

@@ -20,7 +20,7 @@ func (p *Plan) ShowsLocal() bool {
 	return l != nil && !p.AsStatement() && (p.readsSystem || l.HasRelations() && p.Effects.Has(effect.SequenceRows))
 }
 
-// NeedsLocal tells whether the statement, or a STABLE function that it calls, may read what only a workspace of its session has.
+// NeedsLocal tells whether the statement, or a STABLE function that it calls, may read what only a transaction of its session has.
 func (p *Plan) NeedsLocal() bool {
 	return p.NamesLocal || p.ShowsLocal() || p.Catalog.Local().HasRelations() && p.Effects.Has(effect.ReadsByCalls)
 }

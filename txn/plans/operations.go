@@ -1,8 +1,6 @@
 package plans
 
 import (
-	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/emit"
@@ -24,29 +22,19 @@ func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types
 	sequences, defers := st.Kind == plan.Schema || st.Effects.Has(effect.SequenceRows), st.Effects.Has(effect.Defers)
 	for i := range st.Ops {
 		op := &st.Ops[i]
-		params, sets := op.Params, op.Sets
+		params := op.Params
 		switch {
-		case op.Step == emit.StoreRows && builtin.IsSpooled(given[len(st.Params)+op.Call-1]):
-			dst = append(dst, raftlog.Operation{
-				Kind: steps[op.Step], Statement: number, SQL: op.SQL, Table: op.Table, Sequences: sequences,
-				Listed: true, Params: given[len(st.Params)+op.Call-1:][:1], Builds: catalog.TablePhysical(st.Scans[op.Call-1]),
-			})
-			continue
-		case op.Step == emit.StoreRows:
-			if params, sets = builtin.RowValues(given[len(st.Params)+op.Call-1]); sets == 0 {
-				continue
-			}
 		case params != nil || op.Step != emit.RunSQL:
-		case st.Scans != nil || st.Fill != nil: // the results of calls are not for the log
+		case st.Fill != nil: // the results of calls are not for the log
 			params = given[:len(st.Params)]
 		default:
 			params = given
 		}
 		dst = append(dst, raftlog.Operation{
-			Kind: steps[op.Step], Statement: number, SQL: op.SQL, Verb: op.Verb, Params: params, Sets: sets, Table: op.Table,
+			Kind: steps[op.Step], Statement: number, SQL: op.SQL, Verb: op.Verb, Params: params, Sets: op.Sets, Table: op.Table,
 			Counts: op.Counts, Returns: op.Returns, Upserts: op.Upserts, Sequences: sequences, Defers: defers, Builds: op.Builds,
 		})
-		if st.Kind == plan.Write || op.Queries {
+		if st.Kind == plan.Write {
 			dst[len(dst)-1].StepsMax = stepsFor(op.SQL)
 		}
 	}
@@ -55,9 +43,9 @@ func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types
 
 // Validated is a query of the statement that the log makes again: what it gives must be what
 // the client was shown.
-func (p *Plan) Validated(number int, sql string, params []types.Value) raftlog.Operation {
+func (p *Plan) Validated(sql string, params []types.Value) raftlog.Operation {
 	return raftlog.Operation{
-		Kind: raftlog.OpExec, Statement: number, SQL: sql, Params: params, Returns: true, Read: true,
+		Kind: raftlog.OpExec, SQL: sql, Params: params, Read: true,
 		Sequences: p.Effects.Has(effect.SequenceRows), StepsMax: stepsFor(sql),
 	}
 }

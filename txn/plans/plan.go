@@ -190,6 +190,13 @@ func (p *Plan) OfCall(i int) *Plan {
 	return &next
 }
 
+// OfScan makes the plan of the query of scan number i.
+func (p *Plan) OfScan(i int) *Plan {
+	next := *p
+	next.Statement, next.Result, next.sees = p.Scans[i], nil, 0
+	return &next
+}
+
 // Explained returns the plan that runs the operators which EXPLAIN has planned of its statement.
 func (p *Plan) Explained(shown *plan.Statement) *Plan {
 	st := *p.Statement
@@ -275,7 +282,10 @@ func (p *Plan) Sequences() (sequences []uint32) {
 			sequences = append(sequences, oid)
 		}
 	}
-	return append(sequences, p.Restarts...)
+	for _, r := range p.Restarts {
+		sequences = append(sequences, r.Sequence)
+	}
+	return sequences
 }
 
 // NewerThan tells whether the plan is for tables as they have become after a version
@@ -343,7 +353,7 @@ func (p *Plan) Without(n int) *Plan {
 	return New(&st, p.Raw, p.Text, p.Catalog)
 }
 
-// WithoutKeys returns the plan for a step whose rows are not checked against foreign keys.
+// WithoutKeys returns the plan for a write whose rows are not checked against foreign keys.
 func (p *Plan) WithoutKeys() *Plan {
 	next, st := *p, *p.Statement
 	next.Statement, st.KeysOff = &st, true

@@ -1,129 +1,56 @@
 package plans
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/effect"
-	"polyreme/pgsql/plan"
-	planddl "polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/types"
 )
 
 // An old snapshot in the new schema
 //
-// A statement at REPEATABLE READ sees the rows of its transaction's snapshot through the newest schema, as in
-// PostgreSQL. Mostly its plan runs on that snapshot as it is. A table that is new, has new columns or keys, or was
-// truncated or rewritten is adopted first: it gets the new definition in the transaction's workspace. Where that cannot
-// be done the statement is planned for the schema of the snapshot.
+// A statement above READ COMMITTED sees the rows of its transaction's snapshot through the newest schema, as in
+// PostgreSQL. A table that is new, or was truncated or rewritten, is empty there, and a new column has its missing value. Where that does not
+// do, the statement is planned for the schema of the snapshot.
 
-// Snapshot is the schema that the one state of a transaction has. Its maps and lists are replaced, never changed.
+// Snapshot is the schema that the one state of a transaction has.
 type Snapshot struct {
 	Catalog *catalog.Catalog
 	// Emptied are the tables that others have truncated or rewritten since. PostgreSQL shows no rows of them.
 	Emptied []uint32
-	// Adopted are the relations that have in the workspace the definitions of Through. That is nil while there are none.
-	// Relation 0 stands for the system catalogs.
-	Adopted map[uint32]planddl.Use
-	Through *catalog.Catalog
 }
 
-// For returns the snapshot as a plan needs it that was made for a catalog, or for DDL of the transaction on top of that.
-// adopts tells that this is more than it has. Without runs the plan cannot run on it.
-func (s Snapshot) For(p *Plan, cat *catalog.Catalog) (next Snapshot, adopts, runs bool) {
-	if cat = cat.Replicated(); s.Through != nil && s.Through.Version > cat.Version {
-		cat = s.Through
-	}
-	if cat.Version <= s.Catalog.Version && s.Emptied == nil {
-		return s, false, true
-	}
-	wanted, runs := s.wantedBy(p, cat)
-	if !runs {
-		return s, false, false
-	}
-	adopts = s.lacks(p, wanted, cat)
-	for oid, use := range s.Adopted {
-		if was, is := s.Catalog.RelationByOID(oid), cat.RelationByOID(oid); was == nil || is == nil || !is.Stored() || s.stores(is, cat) || s.isEmptied(oid) {
-			wanted[oid] = max(wanted[oid], use)
+// Serves tells whether a plan can run on the snapshot. It was made for a catalog, or for DDL of the transaction on top of that.
+func (s Snapshot) Serves(p *Plan, cat *catalog.Catalog) bool {
+	serves := true
+	for i := 0; cat.Version > s.Catalog.Version && !p.AsStatement() && i < len(p.Touches); i++ {
+		switch was, is := s.Catalog.RelationByOID(p.Touches[i]), cat.RelationByOID(p.Touches[i]); {
+		case is != nil && is.System && !is.OfLargeObjects(): // The functions of the catalog have to know the objects that its rows name.
+			serves = p.Private || slices.ContainsFunc(p.Touches, s.isEmptied)
+		case is == nil || !is.Stored() || s.Lacks(is) || was.Version == is.Version:
+		case !s.stores(is, cat) || !p.Private && s.keepsPartition(p, is) && !s.losesParents(p):
+			return false
 		}
 	}
-	s.Through, s.Adopted = cat, wanted
-	return s, adopts, true
+	return serves
 }
 
-// wantedBy returns the relations that a plan needs to have adopted from a catalog. runs is false if that would not help.
-func (s Snapshot) wantedBy(p *Plan, cat *catalog.Catalog) (wanted map[uint32]planddl.Use, runs bool) {
-	use, own := useOf(p), needsOwnSchema(p)
-	wanted, runs = map[uint32]planddl.Use{}, own || !p.Effects.Has(effect.SequenceRows)
-	if use == planddl.Alters {
-		wanted[0] = use
-	}
-	for _, oid := range slices.Concat(p.Touches, p.DrawsFrom) {
-		switch was, is := s.Catalog.RelationByOID(oid), cat.RelationByOID(oid); {
-		case p.IsLocal() && is == nil, p.Catalog.RelationByOID(oid).IsLocal():
-		case is == nil || is.System: // functions of the catalog have to know the objects that its rows name
-			runs = runs && own
-		case was == nil && (is.Stored() || is.Sequence != nil), s.isEmptied(oid):
-			wanted[oid] = use
-		case !is.Stored() || was.Version == is.Version:
-		case !s.stores(is, cat) || !own && s.Adopted[oid] == 0 && s.keepsPartition(p, is) && !s.losesParents(p):
-			return nil, false
-		case use != planddl.Reads || len(is.Columns) > len(was.Columns) || slices.ContainsFunc(is.Indexes, use.Needs):
-			wanted[oid] = use
-		}
-	}
-	return wanted, runs || slices.ContainsFunc(p.Touches, s.isEmptied)
+// Shows tells whether the snapshot can show a table as a catalog defines it.
+func (s Snapshot) Shows(cat *catalog.Catalog, table uint32) bool {
+	is := cat.RelationByOID(table)
+	return is == nil || s.Lacks(is) || s.stores(is, cat)
 }
 
-// lacks tells whether the workspace has yet to adopt something of what a plan wants from a catalog.
-func (s Snapshot) lacks(p *Plan, wanted map[uint32]planddl.Use, cat *catalog.Catalog) bool {
-	held := cmp.Or(s.Through, s.Catalog)
-	for oid, use := range wanted { // in any order
-		if s.Adopted[oid] < use || oid != 0 && held.VersionOf(oid) != cat.VersionOf(oid) {
-			return true
-		}
-	}
-	return needsOwnSchema(p) && held.Version != cat.Version
+// Lacks tells whether the snapshot shows no rows of a table, whatever it has stored.
+func (s Snapshot) Lacks(table *catalog.Relation) bool {
+	return s.Catalog.RelationByOID(table.OID) == nil || s.isEmptied(table.OID)
 }
-
-// useOf tells what a plan does with its relations.
-func useOf(p *Plan) planddl.Use {
-	switch {
-	case p.IsLocal():
-	case p.Kind == plan.Schema:
-		return planddl.Alters
-	case p.Kind != plan.Read || p.LocksRows():
-		return planddl.Writes
-	}
-	return planddl.Reads
-}
-
-// needsOwnSchema tells whether a plan is DDL, or was made for DDL of its transaction.
-func needsOwnSchema(p *Plan) bool { return p.Private || p.Kind == plan.Schema }
 
 func (s Snapshot) isEmptied(table uint32) bool { return slices.Contains(s.Emptied, table) }
 
-// Empty returns the snapshot in which a table has no rows.
-func (s Snapshot) Empty(table uint32) Snapshot {
-	s.Emptied, s.Adopted = append(slices.Clip(s.Emptied), table), maps.Clone(s.Adopted)
-	delete(s.Adopted, table) // it is to be adopted anew
-	return s
-}
-
-// Adoptions are what a workspace needs to have Adopted.
-func (s Snapshot) Adoptions() (list []planddl.Adoption) {
-	for _, oid := range slices.Sorted(maps.Keys(s.Adopted)) {
-		list = append(list, planddl.Adoption{Was: s.Catalog.RelationByOID(oid), Is: s.Through.RelationByOID(oid), Emptied: s.isEmptied(oid), Use: s.Adopted[oid]})
-	}
-	return list
-}
-
 // Allows tells whether a statement whose plan cannot run on the snapshot may be planned for the schema of that.
 func (s Snapshot) Allows(p *Plan) bool {
-	adopted := func(oid uint32) bool { return s.Adopted[oid] != 0 || s.isEmptied(oid) }
-	return !slices.ContainsFunc(p.Touches, adopted) && (p.Kind != plan.Schema || s.Through == nil) && !p.Private && !s.losesParents(p)
+	return !slices.ContainsFunc(p.Touches, s.isEmptied) && !p.Private && !s.losesParents(p)
 }
 
 // keepsPartition tells whether a partition of a table has begun to be detached since the snapshot, which still sees it.
@@ -171,5 +98,5 @@ func (s Snapshot) stores(is *catalog.Relation, cat *catalog.Catalog) bool {
 			return false
 		}
 	}
-	return was.RowID == is.RowID && slices.Equal(was.HiddenColumns(), is.HiddenColumns())
+	return was.RowID == is.RowID && was.Versioned == is.Versioned && slices.Equal(was.HiddenColumns(), is.HiddenColumns())
 }

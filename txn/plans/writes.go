@@ -86,12 +86,8 @@ func (p *Plan) ByKey() bool {
 // function would call that function for an outdated row.
 func (p *Plan) GoesByLocks() bool { return p.ByKey() && (p.InsertsValues() || !p.Volatile) }
 
-// AsStatement tells whether the log runs a write itself also where it has run in a workspace, since
-// it changes more than single rows of users' tables.
-func (p *Plan) AsStatement() bool {
-	target := p.Catalog.RelationByOID(p.Target)
-	return p.Kind == plan.Schema || p.Clears || target != nil && target.System && !target.OfLargeObjects()
-}
+// AsStatement tells whether a write is DDL or TRUNCATE, whose operations the log runs.
+func (p *Plan) AsStatement() bool { return p.Kind == plan.Schema || p.Clears }
 
 // ListsLocks tells whether a query reads pg_locks and nothing else that is stored.
 func (p *Plan) ListsLocks() bool { return !p.UsesSchema() && p.Effects.Has(effect.AsksLocks) }
@@ -188,14 +184,13 @@ func (p *Plan) GoesOverRows() bool {
 	return false
 }
 
-// Rewritten returns the tables to all of whose rows a change of the schema gives new values.
-func (p *Plan) Rewritten() (tables []uint32) {
-	for _, oid := range p.Changes {
-		if slices.ContainsFunc(p.Ops, func(op emit.Op) bool { return op.Verb != 0 && op.Builds == catalog.TablePhysical(oid) }) {
-			tables = append(tables, oid)
-		}
+// NeedsRows tells whether the client's node has to read or compute rows for such a statement.
+func (p *Plan) NeedsRows() bool {
+	indexesRows := func(op emit.Op) bool {
+		return op.Index != 0 && p.NewCatalog.Index(op.Index) != nil && p.Catalog.RelationByOID(p.NewCatalog.Index(op.Index).Table) != nil
 	}
-	return tables
+	return p.Fill != nil || p.Work.Keys != nil || p.Work.LargeObjects != nil || slices.ContainsFunc(p.Ops, indexesRows) ||
+		slices.ContainsFunc(p.Scans, func(scan *plan.Statement) bool { return scan != nil })
 }
 
 // DefinesTemporary tells whether a change of the schema makes, alters or drops something temporary.

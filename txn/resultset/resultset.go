@@ -6,10 +6,9 @@ import (
 	"context"
 	"errors"
 
-	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -39,41 +38,25 @@ func Unwatch(rows Rows) {
 
 // Want tells how many more rows are sure to be asked for, or with 0 that all are. A query locks no others ahead.
 func Want(rows Rows, n int64) {
-	if q, ok := rows.(*Query); ok && q.Execution() != nil {
+	if q, ok := rows.(*Query); ok && q.stmt != nil {
 		q.Execution().wanted = n
 	}
 }
 
-// Statement gives the rows of a Query. It is an Execution, or a statement of SQLite's.
-type Statement interface {
-	Step() (more bool, err error)
-	ColumnCount() int
-	Column(i int) types.Value
-	Release()
-}
-
 // Query are the rows of a running statement.
 type Query struct {
-	stmt     Statement
-	conn     *sqlite.Conn
-	Reader   *sqlfsm.Reader        // released at the end when set
-	Closed   func()                // called at the end, of one that reads a workspace; or nil
-	Env      *builtin.Env          // of its functions
-	Schema   raftlog.SchemaVersion // that it is planned for
-	Bounded  bool                  // it has read all that it will when it gives its first row, or calls a function for it
-	Borrowed bool                  // it reads the workspace of another query, which outlives it
-	// WorkspaceState is the last entry of the log that its own workspace has, or 0.
-	WorkspaceState raftlog.Index
-	Resumed        func()                        // called before it computes rows for a statement of the client; or nil
-	Around         func(step func() error) error // runs each step, if the transaction has to know what that does; or nil
-	current        **Query                       // is this one while it computes a row
-	watcher        *sqlite.Watcher
-	ctx            context.Context // of the client's statement that wants rows now
-	peeked         bool            // the first step was made; more is what it said
-	more           bool
-	done           bool // SQLite begins anew when it is asked for rows after the last
-
-	stepping bool // it computes a row: perhaps a function that it calls runs
+	Source
+	stmt    *Execution
+	Closed  func()                        // called at the end, to release the source; or nil
+	Catalog *catalog.Catalog              // that it is planned for
+	Resumed func()                        // called before it computes rows for a statement of the client; or nil
+	Around  func(step func() error) error // runs each step, if the transaction has to know what that does; or nil
+	current **Query                       // is this one while it computes a row
+	watcher *sqlite.Watcher
+	ctx     context.Context // of the client's statement that wants rows now
+	peeked  bool            // the first step was made; more is what it said
+	more    bool
+	done    bool // it has given its last row
 }
 
 // Watch makes the end of ctx interrupt the rows until Unwatch.
@@ -81,7 +64,7 @@ func (q *Query) Watch(ctx context.Context) {
 	if q.ctx = ctx; q.Resumed != nil {
 		q.Resumed()
 	}
-	q.watcher.Begin(ctx, q.conn)
+	q.watcher.Begin(ctx, q.Conn)
 }
 
 // Unwatch ends Watch.
@@ -99,47 +82,25 @@ func (q *Query) First() error {
 	return nil
 }
 
-// InWorkspace tells whether it reads a workspace, and so would see what its transaction does meanwhile.
-func (q *Query) InWorkspace() bool { return q.Closed != nil || q.Borrowed }
-
-// State returns the last entry of the log that the query sees, or 0 if it reads a state that is not its own.
-func (q *Query) State() raftlog.Index {
-	if q.Reader != nil {
-		return q.Reader.Index
-	}
-	return q.WorkspaceState
-}
+// InTransaction tells whether it reads a state of its transaction, with the changes of that.
+func (q *Query) InTransaction() bool { return q.Indexes != nil }
 
 // Worked is sqlite.Conn.Worked of its connection.
-func (q *Query) Worked() int64 { return q.conn.Worked() }
+func (q *Query) Worked() int64 { return q.Conn.Worked() }
 
 // Ended tells whether it has found that there are no more rows.
 func (q *Query) Ended() bool { return q.done }
 
-// Steps tells whether it computes a row: we are in a function that it calls.
-func (q *Query) Steps() bool { return q.stepping }
-
 func (q *Query) step() (more bool, err error) {
 	outer := *q.current
-	q.stepping, *q.current = true, q
+	*q.current = q
 	more, err = q.stmt.Step()
-	q.stepping, *q.current = false, outer
+	*q.current = outer
 	return more, err
 }
 
-// Conn is the connection that it reads.
-func (q *Query) Conn() *sqlite.Conn { return q.conn }
-
-// Execution returns its run of the executor, or nil if SQLite runs it.
-func (q *Query) Execution() *Execution {
-	e, _ := q.stmt.(*Execution)
-	return e
-}
-
-// MayRead tells whether it may still read a table.
-func (q *Query) MayRead(table uint32) bool {
-	return !q.done && !q.Bounded && (q.Execution() == nil || q.Execution().mayRead(table))
-}
+// Execution returns its run of the executor, or nil after Close.
+func (q *Query) Execution() *Execution { return q.stmt }
 
 // Again has the executor run the query anew, with other parameters.
 func (q *Query) Again(params []types.Value) {
@@ -182,10 +143,7 @@ func (q *Query) failure(err error) error {
 			return cause
 		}
 	}
-	if q.Reader != nil {
-		return q.Reader.Err(err)
-	}
-	return err
+	return q.Err(err)
 }
 
 // Column implements Rows.
@@ -210,16 +168,12 @@ func (q *Query) Close() {
 	if q.Closed != nil {
 		q.Closed()
 	}
-	if q.Reader != nil {
-		q.Reader.Release()
-		q.Reader = nil
-	}
 }
 
 // NewQuery returns the rows of a statement that has its parameters. ctx is that of the client's, and current has the
 // query of that client which computes a row.
-func NewQuery(ctx context.Context, conn *sqlite.Conn, stmt Statement, watcher *sqlite.Watcher, current **Query) *Query {
-	return &Query{current: current, stmt: stmt, conn: conn, watcher: watcher, ctx: ctx}
+func NewQuery(ctx context.Context, stmt *Execution, watcher *sqlite.Watcher, current **Query) *Query {
+	return &Query{current: current, stmt: stmt, Source: stmt.source, watcher: watcher, ctx: ctx}
 }
 
 // Values are rows in memory.

@@ -24,14 +24,16 @@ func TestUpdateChains(t *testing.T) {
 		{"DELETE FROM parent WHERE id = 1; INSERT INTO parent VALUES (1, 'a', 0)", locks.ForUpdate, 0, true},
 	} {
 		f := newFixture(t, family)
-		found, rows := f.workspace(), []rowlocks.Row{{Item: locks.OnRow(f.oid("parent"), 1, k.mode)}}
+		foundAt, found := f.state()
+		rows := []rowlocks.Row{{Item: locks.OnRow(f.oid("parent"), 1, k.mode)}}
 		f.commit("BEGIN") // A write that goes straight to the log has nobody waiting for its rows.
 		f.commit(k.others + "; COMMIT")
 
-		chains, now := rowlocks.NewChains(f.store, found, rows, 0), f.workspace()
-		chains.Follow(now)
-		row, there := chains.Now(0, now)
-		_, differs, err := chains.Newest(0, f.cat, now)
+		chains := rowlocks.NewChains(f.store, rows, foundAt)
+		nowAt, now := f.state()
+		chains.Follow(nowAt)
+		row, there := chains.Now(0)
+		_, differs, err := chains.Newest(0, &rowlocks.Versions{Catalog: f.cat, Found: found, Now: now})
 		if f.must(err); there != (k.place != 0) || there && row.Key.Row != k.place || differs != k.differs {
 			t.Errorf("after %s the row is there: %v, at %d, and differs: %v", k.others, there, row.Key.Row, differs)
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"polyreme/locks"
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
@@ -18,6 +19,8 @@ import (
 // for its query to find.
 type Claimant struct {
 	Scope
+	// Env compares keys.
+	Env *builtin.Env
 	// Lock asks for locks. The queries that follow see what their last holders did.
 	Lock func(context.Context, locks.Request) (locks.Grant, error)
 }
@@ -71,13 +74,6 @@ func (c Claimant) Claim(ctx context.Context, x *plan.Exclusion, keys [][]types.V
 		left = left[made:]
 	}
 	return waits, nil
-}
-
-// Obstacles returns the locks that wait for whoever is changing the two rows that the query of a constraint has
-// found: one of them may be about to go.
-func (c Claimant) Obstacles(x *plan.Exclusion, pair []types.Value) (waits []locks.Item) {
-	rows := x.Rows(pair)
-	return c.Awaiting(c.Plan.Catalog.Index(x.Constraint.Index).Table, rows[:]...)
 }
 
 // claim is a key that is to be claimed.
@@ -137,19 +133,12 @@ func byGroup(claims []locks.Item, columns int) (map[int64][]rival, error) {
 
 // conflicting returns the locks that wait for those rivals of a key's group that conflict with it.
 func (c Claimant) conflicting(x *plan.Exclusion, key []types.Value, rivals []rival) (waits []locks.Item, err error) {
-	var both, params []types.Value
+	var both []types.Value
 	for _, other := range rivals {
-		conflicts := x.Conflicts == nil
-		if !conflicts {
-			both, params = append(append(both[:0], key...), other.key...), params[:0]
-			for _, n := range x.Conflicts.Params {
-				params = append(params, both[n])
-			}
-			if err := eachRow(c.Workspace.Conn, c.Plan.Modify.Parts[x.Conflicts.Part].SQL, params, func([]types.Value) { conflicts = true }); err != nil {
-				return nil, err
-			}
-		}
-		if conflicts {
+		both = append(append(both[:0], key...), other.key...)
+		if conflicts, err := x.Index.Excludes(c.Env, both); err != nil {
+			return nil, err
+		} else if conflicts {
 			waits = append(waits, other.await)
 		}
 	}

@@ -7,6 +7,8 @@ import (
 
 	"polyreme/internal/sqltest"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/exec/storage"
+	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/txn/plans"
 )
@@ -40,11 +42,15 @@ func (f *fixture) commit(sql string) { sqltest.Expect(f.T, f.conn, sql, "") }
 
 func (f *fixture) oid(name string) uint32 { return f.cat.Relation(catalog.PublicOID, name).OID }
 
-func (f *fixture) workspace() *sqlfsm.Workspace {
-	w, err := f.store.Workspace(f.Context(), sqlfsm.WorkspaceConfig{})
+// state returns the newest one, and its trees.
+func (f *fixture) state() (raftlog.Index, storage.Snapshot) {
+	r, err := f.store.Reader(f.Context())
 	f.must(err)
-	f.Cleanup(func() { f.must(w.Close()) })
-	return w
+	f.Cleanup(r.Release)
+	trees, err := r.Conn.BeginReading()
+	f.must(err)
+	f.Cleanup(func() { trees.End(nil) })
+	return r.Index, trees
 }
 
 const family = "CREATE TABLE parent (id int PRIMARY KEY, code text UNIQUE, n int); INSERT INTO parent VALUES (1, 'a', 0), (2, 'b', 0)"

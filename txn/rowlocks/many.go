@@ -20,8 +20,8 @@ const (
 )
 
 // Condensed returns the locks of some rows, or fewer that include them if the transaction holds too many for more single ones, or the query
-// has locked too many earlier. Without byRanges these are the locks of all rows of their tables.
-func Condensed(held *locks.Holder, earlier int, rows []locks.Item, byRanges bool) []locks.Item {
+// has locked too many earlier.
+func Condensed(held *locks.Holder, earlier int, rows []locks.Item) []locks.Item {
 	if !held.Crowded() && earlier < locks.RowsMax {
 		return rows
 	}
@@ -36,7 +36,7 @@ func Condensed(held *locks.Holder, earlier int, rows []locks.Item, byRanges bool
 		}
 		rowids[table] = append(rowids[table], it.Key.Row)
 	}
-	if !byRanges || held.Ranges() >= rangesMax {
+	if held.Ranges() >= rangesMax {
 		return tables
 	}
 	most := rangesEach

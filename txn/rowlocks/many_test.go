@@ -33,16 +33,14 @@ func TestRangesLeaveOutTheWidestGaps(t *testing.T) {
 func TestOnlyManyRowsAreCondensed(t *testing.T) {
 	rows := []locks.Item{locks.OnRow(1, 7, locks.ForUpdate), locks.OnRow(2, 7, locks.ForShare), locks.OnRow(1, 8, locks.ForUpdate)}
 	for _, test := range []struct {
-		earlier  int
-		byRanges bool
-		want     []locks.Item
+		earlier int
+		want    []locks.Item
 	}{
-		{locks.RowsMax - 1, true, rows},
-		{locks.RowsMax, true, []locks.Item{locks.OnRange(1, 7, 8, locks.ForUpdate), locks.OnRange(2, 7, 7, locks.ForShare)}},
-		{locks.RowsMax, false, []locks.Item{locks.OnAllRows(1, locks.ForUpdate), locks.OnAllRows(2, locks.ForShare)}},
+		{locks.RowsMax - 1, rows},
+		{locks.RowsMax, []locks.Item{locks.OnRange(1, 7, 8, locks.ForUpdate), locks.OnRange(2, 7, 7, locks.ForShare)}},
 	} {
-		if got := Condensed(&locks.Holder{}, test.earlier, rows, test.byRanges); !slices.Equal(got, test.want) {
-			t.Errorf("after %d rows, with ranges %v: %v, want %v", test.earlier, test.byRanges, got, test.want)
+		if got := Condensed(&locks.Holder{}, test.earlier, rows); !slices.Equal(got, test.want) {
+			t.Errorf("after %d rows: %v, want %v", test.earlier, got, test.want)
 		}
 	}
 }

@@ -3,8 +3,10 @@ package rowlocks
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"polyreme/locks"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -32,8 +34,8 @@ func ItemsOf(rows []Row) []locks.Item {
 
 // Checks returns the queries by which the log finds that locked rows are not what they were, and their tables.
 // Of a row that is locked FOR KEY SHARE it is enough that it is there.
-func Checks(p *plans.Plan, statement int, items []locks.Item) (checks []raftlog.Operation, tables []uint32) {
-	items = slices.Clone(items)
+func Checks(p *plans.Plan, cat *catalog.Catalog, items []locks.Item) (checks []raftlog.Operation, tables []uint32) {
+	items = slices.DeleteFunc(slices.Clone(items), func(it locks.Item) bool { return cat.RelationByOID(it.Key.Relation) == nil })
 	group := func(a, b locks.Item) int {
 		return cmp.Or(cmp.Compare(a.Key.Relation, b.Key.Relation), cmp.Compare(min(a.Mode, locks.ForShare), min(b.Mode, locks.ForShare)))
 	}
@@ -41,15 +43,28 @@ func Checks(p *plans.Plan, statement int, items []locks.Item) (checks []raftlog.
 	items = slices.Compact(items)
 	for i, it := range items {
 		if i == 0 || group(items[i-1], it) != 0 {
-			table := p.Catalog.RelationByOID(it.Key.Relation)
+			table := cat.RelationByOID(it.Key.Relation)
 			sql := rowText(table)
 			if it.Mode == locks.ForKeyShare {
 				sql = "SELECT 1 FROM " + table.Physical + " WHERE rowid = ?1"
 			}
-			checks, tables = append(checks, p.Validated(statement, sql, nil)), append(tables, it.Key.Relation)
+			checks, tables = append(checks, p.Validated(sql, nil)), append(tables, it.Key.Relation)
 		}
 		check := &checks[len(checks)-1]
 		check.Params, check.Sets = append(check.Params, types.IntValue(it.Key.Row)), check.Sets+1
 	}
 	return checks, tables
+}
+
+// rowText is the query for the columns of a row, and then its version or NULL.
+func rowText(r *catalog.Relation) string {
+	var columns []string
+	for _, c := range r.LiveColumns() {
+		columns = append(columns, c.Physical)
+	}
+	version := "NULL"
+	if r.Versioned {
+		version = catalog.VersionColumn
+	}
+	return "SELECT " + strings.Join(append(columns, version), ", ") + " FROM " + r.Physical + " WHERE rowid = ?1"
 }

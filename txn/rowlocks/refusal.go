@@ -8,6 +8,8 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgwire/pgerr"
+	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
 )
 
 // Refusal is the error of a request that was not granted, and nil for one that was. names gives the catalog that has
@@ -58,4 +60,30 @@ func WaitEvent(items []locks.Item) string {
 		return "transactionid"
 	}
 	return "relation"
+}
+
+// ConflictError ends a transaction that would succeed if it ran again. It is 40001 for the client, but
+// not every 40001 is one: a function may raise that code.
+type ConflictError struct{ Client *pgerr.Error }
+
+func (e ConflictError) Error() string { return e.Client.Error() }
+func (e ConflictError) Unwrap() error { return e.Client }
+
+// ErrUpdated is the error of a transaction that relies on a row which others have changed.
+func ErrUpdated() ConflictError {
+	return ConflictError{pgerr.New(pgerr.SerializationFailure, sqlfsm.ConcurrentUpdate).WithHint("The transaction might succeed if retried.")}
+}
+
+// ErrDeleted is ErrUpdated for a row that is gone.
+func ErrDeleted() error {
+	return ConflictError{pgerr.New(pgerr.SerializationFailure, sqlfsm.ConcurrentDelete).WithHint("The transaction might succeed if retried.")}
+}
+
+// ErrReadChanged is ErrUpdated for a statement that would have another result now than its client was shown.
+func ErrReadChanged(p *plans.Plan) error {
+	e := ErrUpdated()
+	if p.Source() != "" {
+		e.Client = e.Client.WithDetail("The result of a statement has changed since: %s", p.Source())
+	}
+	return e
 }

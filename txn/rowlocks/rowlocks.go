@@ -5,18 +5,16 @@ package rowlocks
 import (
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/types"
-	"polyreme/sqlfsm"
-	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/plans"
 	"polyreme/txn/tablewriter"
 )
 
 // Scope is what a statement's locks depend on besides its rows.
 type Scope struct {
-	Workspace *sqlfsm.Workspace
-	Holder    *locks.Holder
-	Plan      *plans.Plan
+	// Provisional is changeset.Set.Provisional.
+	Provisional func(table *catalog.Relation, rowid int64) bool
+	Holder      *locks.Holder
+	Plan        *plans.Plan
 	// Private tells whether nobody else can change a table, or lock its rows.
 	Private func(table uint32) bool
 }
@@ -26,7 +24,7 @@ func (s Scope) shares(r *catalog.Relation) bool { return plans.Lockable(r) && !s
 
 // sharesRow tells whether they also see one of its rows.
 func (s Scope) sharesRow(r *catalog.Relation, rowid int64) bool {
-	return s.shares(r) && !s.Workspace.Numbers(r.OID, rowid) && !tablewriter.Inserted(s.Holder, r, rowid)
+	return s.shares(r) && !s.Provisional(r, rowid) && !tablewriter.Inserted(s.Holder, r, rowid)
 }
 
 // Awaiting returns the locks that wait for whoever is changing some rows of a table.
@@ -37,26 +35,4 @@ func (s Scope) Awaiting(table uint32, rows ...int64) (waits []locks.Item) {
 		}
 	}
 	return waits
-}
-
-// eachRow runs a query, and gives each row to take, for which it is valid only.
-func eachRow(conn *sqlite.Conn, sql string, params []types.Value, take func([]types.Value)) error {
-	stmt, err := conn.Prepare(sql)
-	if err != nil {
-		return err
-	}
-	defer stmt.Release()
-	if err := stmt.BindAll(params); err != nil {
-		return err
-	}
-	for {
-		if more, err := stmt.Step(); err != nil || !more {
-			return err
-		}
-		row := make([]types.Value, stmt.ColumnCount())
-		for i := range row {
-			row[i] = stmt.Column(i)
-		}
-		take(row)
-	}
 }

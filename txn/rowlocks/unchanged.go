@@ -13,22 +13,15 @@ import (
 
 // What others have done to rows since the one state of a transaction
 
-// State is the one state of a transaction.
-type State struct {
-	Conn    *sqlite.Conn
-	Index   raftlog.Index
-	Catalog *catalog.Catalog
-}
-
-// Differing returns those of some locks whose rows a state has, and the newest has otherwise or not at all.
-func (s State) Differing(ctx context.Context, store *sqlfsm.Store, items []locks.Item) (differ []locks.Item, err error) {
+// Differing returns those of some locks whose rows a state with a catalog has, and the newest has otherwise or not at all.
+func Differing(ctx context.Context, store *sqlfsm.Store, s *sqlfsm.Reader, cat *catalog.Catalog, items []locks.Item) (differ []locks.Item, err error) {
 	newest, err := store.Reader(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer newest.Release()
 	for _, it := range items {
-		r := s.Catalog.RelationByOID(it.Key.Relation)
+		r := cat.RelationByOID(it.Key.Relation)
 		if it.Key.Scope != locks.OneRow || r == nil || r.Index != nil || r.System || !store.Changed([]uint32{r.OID}, s.Index) {
 			continue
 		}
@@ -104,29 +97,10 @@ func Since(store *sqlfsm.Store, index raftlog.Index, items []locks.Item, forUpda
 	return updated, deleted
 }
 
-// Removal returns the operations that move the rows of some locks to those that are gone (catalog.GonePhysical), whatever refers to them.
-// No row may come twice. Adjacent rows of one table share their operations.
-func Removal(rows []locks.Item) []raftlog.Operation {
-	operations := []raftlog.Operation{{Kind: raftlog.OpUncheck}}
-	for len(rows) > 0 {
-		relation := rows[0].Key.Relation
-		var ids []types.Value
-		for ; len(rows) > 0 && rows[0].Key.Relation == relation; rows = rows[1:] {
-			ids = append(ids, types.IntValue(rows[0].Key.Row))
-		}
-		table, gone := catalog.TablePhysical(relation), catalog.GonePhysical(relation)
-		operations = append(operations,
-			raftlog.Operation{Kind: raftlog.OpExec, SQL: "CREATE TABLE IF NOT EXISTS " + gone + " AS SELECT * FROM " + table + " LIMIT 0"},
-			raftlog.Operation{Kind: raftlog.OpExec, SQL: "INSERT INTO " + gone + " SELECT * FROM " + table + " WHERE rowid = ?1", Params: ids, Sets: len(ids)},
-			raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM " + table + " AS removed WHERE rowid = ?1", Params: ids, Sets: len(ids)})
-	}
-	return append(operations, raftlog.Operation{Kind: raftlog.OpCheck})
-}
-
 // Deleted tells whether the newest state is known to lack a row.
 func Deleted(ctx context.Context, store *sqlfsm.Store, row locks.Key) (deleted bool) {
 	err := store.Read(ctx, func(conn *sqlite.Conn) error {
-		found, err := rowOf(conn, "SELECT 1 FROM "+catalog.TablePhysical(row.Relation)+" WHERE rowid = ?1", row.Row)
+		found, err := storedRow(conn, catalog.TablePhysical(row.Relation), row.Row)
 		deleted = found == nil
 		return err
 	})

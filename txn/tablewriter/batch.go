@@ -12,7 +12,7 @@ import (
 
 // Row is what a statement does to one row. Old is nil for INSERT, and New is nil for DELETE. The values must not change afterwards.
 type Row struct {
-	// Place is that of the old row (Source).
+	// Place is the rowid of the old row.
 	Place    int64
 	Old, New []types.Value
 	// Hidden are the hidden columns of the new row, or nil where they stay.
@@ -23,12 +23,12 @@ type Row struct {
 type Change struct {
 	// Found tells that there is an old row.
 	Found bool
-	// Unnumbered tells that the transaction has inserted the old row, and that the log will give that row its rowid.
-	Unnumbered bool
 	// Place is that of the old row. Without one, Host.Append sets it to the place of the new row.
 	Place int64
 	// Hash is that of all fields of the old row but its rowid.
 	Hash int64
+	// OldBytes is about the size of these fields.
+	OldBytes int64
 	// New has the fields of the new row, or is nil. An UPDATE that leaves the rowid lacks those that its statement has no values for.
 	New []types.Value
 	// Differs marks the fields to which an UPDATE gives other values. It is nil for INSERT and DELETE.
@@ -173,7 +173,7 @@ func (b *Batch) replace(c *Change, row Row) (whole []types.Value, err error) {
 		return nil, err
 	}
 	b.hashed = descriptor.AppendOthers(b.hashed[:0], table, whole)
-	c.Hash, c.Unnumbered = b.round.writer.Host.Hash(b.hashed), b.round.isUnnumbered(table, c.Place)
+	c.Hash, c.OldBytes = b.round.writer.Host.Hash(b.hashed), descriptor.RecordBytes(b.hashed)
 	mode := locks.ForUpdate
 	if c.New != nil {
 		mode, c.Differs = locks.ForNoKeyUpdate, b.flags.take(len(whole))
@@ -291,7 +291,7 @@ func (b *Batch) findParents() error {
 	refs := b.statement.References
 	searches := make([]parentSearch, len(refs))
 	for i, ref := range refs {
-		searches[i] = parentSearch{round: b.round, key: b.round.writer.Keys.find(ref.Constraint)}
+		searches[i] = parentSearch{round: b.round, key: b.round.writer.Keys.Find(ref.Constraint)}
 	}
 	var key []types.Value
 	for i := range b.Changes {

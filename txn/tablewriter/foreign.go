@@ -25,8 +25,8 @@ func (k *ForeignKeys) Use(cat *catalog.Catalog) {
 	}
 }
 
-// find returns nil for a foreign key that has been dropped.
-func (k *ForeignKeys) find(oid uint32) *descriptor.ForeignKey {
+// Find returns nil for a foreign key that has been dropped.
+func (k *ForeignKeys) Find(oid uint32) *descriptor.ForeignKey {
 	key, _ := cached(&k.byOID, oid, func() (*descriptor.ForeignKey, error) { return descriptor.NewForeignKey(k.catalog, oid), nil })
 	return key
 }
@@ -58,7 +58,7 @@ var errDangling = errors.New("a child lacks its parent")
 // Check returns how many of some keys come before the first that violates a foreign key. It locks their parents, or
 // waits for those who are deleting their children.
 func (w *Writer) Check(ctx context.Context, c Check, keys [][]types.Value) (sound int, err error) {
-	key := w.Keys.find(c.Constraint)
+	key := w.Keys.Find(c.Constraint)
 	if key == nil || len(keys) == 0 {
 		return len(keys), nil
 	}
@@ -93,7 +93,7 @@ func (w *Writer) Violates(ctx context.Context, c Check, keys [][]types.Value) (b
 
 // check is one round of Writer.Check.
 func (r *round) check(c Check, keys [][]types.Value) (sound int, err error) {
-	switch key := r.writer.Keys.find(c.Constraint); {
+	switch key := r.writer.Keys.Find(c.Constraint); {
 	case key == nil:
 		return len(keys), nil
 	case c.Referenced:

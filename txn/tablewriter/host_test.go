@@ -14,11 +14,9 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/descriptor"
-	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/sqlfsm"
-	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/plans"
 	"polyreme/txn/tablewriter"
 )
@@ -112,7 +110,7 @@ func (h *host) Read(ctx context.Context, _ []uint32, read func(tablewriter.State
 	h.must(err)
 	defer reading.End(nil)
 	h.outdated = false
-	return read(tablewriter.State{Catalog: h.cat, Own: committed{reading}})
+	return read(tablewriter.State{Catalog: h.cat, Own: reading})
 }
 
 var modes = map[locks.Mode]string{
@@ -141,18 +139,10 @@ func (h *host) Lock(_ context.Context, r locks.Request) (locks.Grant, error) {
 func (h *host) Outdated(context.Context, []uint32) (bool, error) { return h.outdated, nil }
 func (h *host) CatchUp(context.Context) error                    { return nil }
 func (h *host) Shares(*catalog.Relation) bool                    { return true }
+func (h *host) Provisional(*catalog.Relation, int64) bool        { return false }
 func (h *host) Hash([]types.Value) int64                         { return 0 }
 
 func (h *host) Append(_ context.Context, b *tablewriter.Batch) error {
 	h.appended += len(b.Changes)
 	return nil
 }
-
-// committed is a source whose rows all have their rowids.
-type committed struct{ reading *sqlite.Reading }
-
-func (c committed) Open(tree *storage.Tree) (storage.Cursor, error) {
-	return c.reading.Open(tree, storage.ByKey)
-}
-func (committed) Place(_ *descriptor.Table, rowid int64) int64 { return rowid }
-func (committed) RowID(_ *descriptor.Table, place int64) int64 { return place }

@@ -11,49 +11,16 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// Source is the trees of one state. The writer names a row by its place, which stays the same in all states. That is the rowid, but for
-// the rows that the transaction has inserted into a table which numbers its rows: their places differ from all rowids.
-type Source interface {
-	// Open returns a cursor, or nil if the state lacks the tree.
-	Open(tree *storage.Tree) (storage.Cursor, error)
-	Place(table *descriptor.Table, rowid int64) int64
-	RowID(table *descriptor.Table, place int64) int64
-}
-
-// reader reads a Source, and keeps its cursors for the next row.
+// reader reads the trees of one state, and keeps its cursors for the next row.
 type reader struct {
-	source Source
+	source storage.Snapshot
 	// rows reads all fields of each table, and versions only xmin.
-	rows, versions map[*descriptor.Table]*fetcher
+	rows, versions map[*descriptor.Table]*storage.Rows
 	finders        map[*descriptor.Search]*finder
 }
 
-// fetcher reads some fields of the rows of a table.
-type fetcher struct {
-	cursor storage.Cursor // It is nil if the state lacks the table.
-	fields storage.Reader
-	values []types.Value // They are valid until the cursor moves.
-	rowid  [1]types.Value
-}
-
-func (r *reader) newFetcher(table *descriptor.Table, columns []storage.Column) (_ *fetcher, err error) {
-	f := &fetcher{values: make([]types.Value, len(columns))}
-	if f.cursor, err = r.source.Open(table.Tree); err == nil && f.cursor != nil {
-		f.fields, err = f.cursor.Select(columns)
-	}
-	return f, err
-}
-
-// fetch returns the fields of the row with a rowid, or nil if there is no such row.
-func (f *fetcher) fetch(rowid int64) ([]types.Value, error) {
-	if f.cursor == nil {
-		return nil, nil
-	}
-	f.rowid[0] = types.IntValue(rowid)
-	if there, err := descriptor.SeekEqual(f.cursor, f.rowid[:]); !there {
-		return nil, err
-	}
-	return f.values, f.fields.Read(f.values)
+func (r *reader) open(table *descriptor.Table, columns []storage.Column) (*storage.Rows, error) {
+	return storage.OpenRows(r.source, table.Tree, columns, len(columns))
 }
 
 // cached returns the value that a map has for a key, and makes that value at the first call.
@@ -74,36 +41,35 @@ func cached[K comparable, V any](known *map[K]*V, key K, create func() (*V, erro
 
 // row returns the row at a place, or nil. The row is valid until the next call for its table.
 func (r *reader) row(table *descriptor.Table, place int64) ([]types.Value, error) {
-	f, err := cached(&r.rows, table, func() (*fetcher, error) { return r.newFetcher(table, table.Select()) })
+	f, err := cached(&r.rows, table, func() (*storage.Rows, error) { return r.open(table, table.Select()) })
 	if err != nil {
 		return nil, err
 	}
-	return f.fetch(r.source.RowID(table, place))
+	return f.Fetch(place)
 }
 
 // version returns what tells the versions of a row apart, or nil if there is no row at a place. Without xmin that is the whole row.
 func (r *reader) version(table *descriptor.Table, place int64) ([]types.Value, error) {
-	f, err := cached(&r.versions, table, func() (*fetcher, error) {
+	f, err := cached(&r.versions, table, func() (*storage.Rows, error) {
 		if table.Version == descriptor.None {
-			return r.newFetcher(table, table.Select())
+			return r.open(table, table.Select())
 		}
-		return r.newFetcher(table, []storage.Column{{Name: catalog.VersionColumn}})
+		return r.open(table, []storage.Column{{Name: catalog.VersionColumn}})
 	})
 	if err != nil {
 		return nil, err
 	}
-	return f.fetch(r.source.RowID(table, place))
+	return f.Fetch(place)
 }
 
 // finder runs a search in one state.
 type finder struct {
 	search *descriptor.Search
-	source Source
 	// path has no values if the finder scans the table. entries is the cursor of its tree, or nil if no row can be found.
 	path    descriptor.Path
 	entries storage.Cursor
 	// terms reads the columns of the search. It is nil if the path decides alone.
-	terms *fetcher
+	terms *storage.Rows
 	// present has those keys of expect that any row has, sorted. It is nil if any key may be asked for.
 	present [][]types.Value
 	prefix  []types.Value
@@ -112,24 +78,22 @@ type finder struct {
 // finder returns that of a search, which takes the best path that the state has.
 func (r *reader) finder(s *descriptor.Search) (*finder, error) {
 	return cached(&r.finders, s, func() (_ *finder, err error) {
-		f := &finder{search: s, source: r.source}
+		f := &finder{search: s}
 		for i := 0; f.entries == nil && i < len(s.Paths); i++ {
-			if f.entries, err = r.source.Open(s.Paths[i].Tree); err != nil {
+			if !r.source.Has(s.Paths[i].Tree) {
+				continue
+			}
+			f.path = s.Paths[i]
+			if f.entries, err = r.source.Open(f.path.Tree, storage.ByKey); err != nil {
 				return nil, err
-			} else if f.entries != nil {
-				f.path = s.Paths[i]
 			}
 		}
 		if len(f.path.Values) >= len(s.Terms) {
 			return f, nil
 		}
-		columns := make([]storage.Column, len(s.Terms))
-		for i, t := range s.Terms {
-			columns[i] = storage.Column{Name: t.Column.Physical, Slot: i}
-		}
-		f.terms, err = r.newFetcher(s.Table, columns)
+		f.terms, err = r.open(s.Table, s.Select())
 		if f.entries == nil {
-			f.entries = f.terms.cursor
+			f.entries = f.terms.Cursor
 		}
 		return f, err
 	})
@@ -143,7 +107,7 @@ func (f *finder) expect(ctx context.Context, keys [][]types.Value) error {
 	keys = slices.SortedFunc(slices.Values(keys), f.search.Compare)
 	present := make([][]types.Value, len(keys))
 	err := f.walk(ctx, nil, func() (bool, error) {
-		if at, found := slices.BinarySearchFunc(keys, f.terms.values, f.search.Compare); found {
+		if at, found := slices.BinarySearchFunc(keys, f.terms.Values, f.search.Compare); found {
 			present[at] = keys[at]
 		}
 		return true, nil
@@ -164,10 +128,10 @@ func (f *finder) each(ctx context.Context, key []types.Value, take func(place in
 	}
 	f.prefix = f.search.AppendPrefix(f.prefix[:0], &f.path, key)
 	return f.walk(ctx, f.prefix, func() (bool, error) {
-		if f.terms != nil && !f.search.Matches(f.terms.values, key) {
+		if f.terms != nil && !f.search.Matches(f.terms.Values, key) {
 			return true, nil
 		}
-		return take(f.source.Place(f.search.Table, f.entries.RowID()))
+		return take(f.entries.RowID())
 	})
 }
 
@@ -176,6 +140,7 @@ const entriesUnwatched = 1024
 
 // walk calls visit for each entry that begins with a prefix. terms has the values of its row then.
 func (f *finder) walk(ctx context.Context, prefix []types.Value, visit func() (more bool, err error)) error {
+	f.entries.Until(prefix)
 	more, err := f.entries.Seek(prefix, false, false)
 	for passed := 1; more; passed++ {
 		if order, err := f.entries.Compare(prefix); order != 0 || err != nil {
@@ -199,10 +164,10 @@ func (f *finder) readTerms() error {
 	switch {
 	case f.terms == nil:
 		return nil
-	case f.terms.cursor == f.entries:
-		return f.terms.fields.Read(f.terms.values)
+	case f.terms.Cursor == f.entries:
+		return f.terms.Read()
 	}
-	row, err := f.terms.fetch(f.entries.RowID())
+	row, err := f.terms.Fetch(f.entries.RowID())
 	if row == nil && err == nil {
 		return errStaleKey(f.search.Table)
 	}

@@ -6,6 +6,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/descriptor"
+	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/types"
 )
 
@@ -13,19 +14,19 @@ import (
 type State struct {
 	Catalog *catalog.Catalog
 	// Own is the transaction's snapshot with its changes.
-	Own Source
+	Own storage.Snapshot
 	// Stale are the tables in which Own lacks commits of others. At READ COMMITTED there are none.
 	Stale []uint32
-	// Base and Newest differ by just these commits. They are nil unless a table is stale.
-	Base, Newest Source
+	// Newest has these commits, and the changes of the transaction, too. It is nil unless a table is stale.
+	Newest storage.Snapshot
 }
 
 // round is one look at a state, and the locks that its verdict needs.
 type round struct {
 	*settlement
-	catalog           *catalog.Catalog
-	stale             []uint32
-	own, base, newest reader
+	catalog     *catalog.Catalog
+	stale       []uint32
+	own, newest reader
 
 	// items are the locks of tables, rows and keys in PostgreSQL's order. Those of parents come after them.
 	items, parents []locks.Item
@@ -58,11 +59,12 @@ func (r *round) current(s *descriptor.Search, key []types.Value, gone map[int64]
 		return m, err
 	}
 	err = r.each(&r.newest, s, key, func(place int64) (bool, error) {
-		known, err := sameVersion(&r.base, &r.newest, table, place) // Own has the last word on such a row.
-		if !known {
-			m = &match{place: place, unseen: true}
+		if gone[place] {
+			return true, nil
 		}
-		return known, err
+		seen, err := sameVersion(&r.own, &r.newest, table, place) // Own may have the row, and lack the index.
+		m = &match{place: place, unseen: !seen}
+		return false, err
 	})
 	return m, err
 }
@@ -96,10 +98,8 @@ func (r *round) isOutdated(table *descriptor.Table, place int64) (bool, error) {
 	if !r.isStale(table) {
 		return false, nil
 	}
-	if same, err := sameVersion(&r.base, &r.newest, table, place); same || err != nil {
-		return false, err
-	}
-	return sameVersion(&r.base, &r.own, table, place) // The transaction may have put a row of its own there.
+	same, err := sameVersion(&r.own, &r.newest, table, place)
+	return !same && err == nil, err
 }
 
 // sameVersion tells whether two states have the same version of a row at a place, or both have none.
@@ -112,15 +112,10 @@ func sameVersion(a, b *reader, table *descriptor.Table, place int64) (bool, erro
 	return (first == nil) == (second == nil) && slices.EqualFunc(first, second, types.Value.Identical), err
 }
 
-// isUnnumbered tells whether a row of Own gets its rowid only in the log.
-func (r *round) isUnnumbered(table *descriptor.Table, place int64) bool {
-	return r.own.source.RowID(table, place) != place
-}
-
 // isNew tells whether the transaction has inserted a row of Own, so that nobody else sees that row.
 func (r *round) isNew(table *descriptor.Table, place int64) bool {
 	if table.RowID == descriptor.None {
-		return r.isUnnumbered(table, place)
+		return r.writer.Host.Provisional(table.Relation, place)
 	}
 	key, held := lockedRowID(r.writer.Locks, table.Relation, place)
 	return held && !r.tentative[key]

@@ -55,7 +55,7 @@ func (w *Writer) settle(ctx context.Context, tables []uint32, decide func(*round
 func (s *settlement) look(decide func(*round) error) (r *round, verdict, err error) {
 	err = s.writer.Host.Read(s.ctx, s.tables, func(state State) error {
 		r = &round{settlement: s, catalog: state.Catalog, stale: state.Stale}
-		r.own.source, r.base.source, r.newest.source = state.Own, state.Base, state.Newest
+		r.own.source, r.newest.source = state.Own, state.Newest
 		s.writer.Keys.Use(state.Catalog)
 		verdict = decide(r)
 		return context.Cause(s.ctx)

@@ -8,7 +8,7 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// uniqueIndex is a unique index as the rows of a batch have changed it so far.
+// uniqueIndex is a unique index as the rows of a batch have changed it so far. Of any other index the writer only computes the keys, which may fail.
 type uniqueIndex struct {
 	*descriptor.Index
 	// drawn tells that a new row draws its key, so that no other transaction is likely to have the same.
@@ -50,7 +50,7 @@ func (b *Batch) probeKeys(c *Change, row []types.Value) error {
 		key, err := u.AppendKey(b.values.take(len(u.Definition.Columns))[:0], b.round.writer.Env, row)
 		if err != nil {
 			return err
-		} else if len(key) == 0 || slices.ContainsFunc(key, types.Value.IsNull) {
+		} else if len(key) == 0 || !u.Definition.Immediate() || slices.ContainsFunc(key, types.Value.IsNull) {
 			continue
 		} else if c.Found { // A part of the key may lie in a page of the table.
 			key = cloned(key)

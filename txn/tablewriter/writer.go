@@ -47,6 +47,8 @@ type Host interface {
 	Evict(ctx context.Context, rows []locks.Item) error
 	// Shares tells whether other transactions can lock rows of a table.
 	Shares(table *catalog.Relation) bool
+	// Provisional tells whether the transaction has inserted a row that gets its lasting rowid only in the log.
+	Provisional(table *catalog.Relation, rowid int64) bool
 	// Hash returns Change.Hash of some fields.
 	Hash(row []types.Value) int64
 	// Append stores the changes of a batch, and gives the new rows their places.
@@ -110,7 +112,7 @@ func (w *Writer) Write(ctx context.Context, s *Statement, fill func(*Batch) erro
 		tables = append(tables, s.Table)
 	}
 	for _, ref := range s.References {
-		tables = appendReferenced(tables, w.Keys.find(ref.Constraint))
+		tables = appendReferenced(tables, w.Keys.Find(ref.Constraint))
 	}
 	var b *Batch
 	err := w.settle(ctx, tables, func(r *round) error {

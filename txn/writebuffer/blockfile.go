@@ -3,7 +3,6 @@ package writebuffer
 import (
 	"bytes"
 	"encoding/binary"
-	"slices"
 
 	"github.com/zeebo/xxh3"
 
@@ -23,37 +22,38 @@ type blockFile struct {
 }
 
 const (
-	// A block ends when it has blockBytes and blockEntriesMin. Long keys must not all stay in memory as the last ones of their blocks.
-	blockBytes      = 2 << 10
-	blockEntriesMin = 32
-	recentBytesMax  = 4 << 20
-	// An entry is written as its key and trailerValues more: its sequence number, and whether its row is deleted.
-	trailerValues = 2
+	// blockEntries is how many entries a block has, unless it is the last of its run.
+	blockEntries   = 64
+	recentBytesMax = 4 << 20
 )
 
 // read returns the entries of the block at a place, whose keys have so many values.
-func (f *blockFile) read(place int64, width int) (entries []entry, err error) {
-	if entries = f.recent[place]; entries != nil {
+func (f *blockFile) read(place int64, width int) ([]entry, error) {
+	if entries := f.recent[place]; entries != nil {
 		return entries, nil
 	}
 	if f.reader == nil || f.recentBytes > recentBytesMax {
-		f.reader, f.recent, f.recentBytes = f.spool.NewReader(0, 2*blockBytes), map[int64][]entry{}, 0
+		f.reader, f.recent, f.recentBytes = f.spool.NewReader(0, 2*rowAhead), map[int64][]entry{}, 0
 	}
 	f.reader.MoveTo(place)
 	record, _, err := f.reader.Next()
 	if err != nil {
 		return nil, err
 	}
-	var keys []types.Value
-	for record = bytes.Clone(record); len(record) > 0; {
-		if len(keys) < width+trailerValues {
-			keys = make([]types.Value, blockEntriesMin*width+trailerValues)
+	d, entries, keys := decoder{rest: bytes.Clone(record)}, make([]entry, 0, blockEntries), make([]types.Value, blockEntries*width)
+	for len(d.rest) > 0 && len(entries) < blockEntries {
+		e := entry{rowid: int64(d.number()), seq: Seq(d.number()) + storedSeq}
+		if width == 0 {
+			e.deleted = d.number() != 0
+		} else {
+			e.key, keys = keys[:width:width], keys[width:]
+			d.values(e.key)
+			e.abbreviated = d.number()
 		}
-		if record, err = raftlog.DecodeValues(record, keys[:width+trailerValues]); err != nil {
-			return nil, errDamaged
-		}
-		e := entry{key: keys[:width:width], seq: seq(keys[width].Int64()), deleted: keys[width+1].Bool()}
-		entries, keys, f.recentBytes = append(entries, e), keys[width:], f.recentBytes+e.size()
+		entries, f.recentBytes = append(entries, e), f.recentBytes+e.size()
+	}
+	if d.err != nil || len(entries) == 0 {
+		return nil, errDamaged
 	}
 	f.recent[place] = entries
 	return entries, nil
@@ -62,30 +62,43 @@ func (f *blockFile) read(place int64, width int) (entries []entry, err error) {
 // runWriter makes a run of entries that come in their order.
 type runWriter struct {
 	run *run
-	// record has the count entries of the open block, up to last.
+	// record has the entries of the open block, up to last.
 	record []byte
-	count  int
 	last   entry
 }
 
-func (f *blockFile) newRun(width int) *runWriter { return &runWriter{run: &run{file: f, width: width}} }
+// newRun begins one for at most count entries.
+func (f *blockFile) newRun(width, count int) *runWriter {
+	return &runWriter{run: &run{file: f, width: width, filter: newFilter(count)}}
+}
 
-func (w *runWriter) add(e entry) error {
-	w.record = raftlog.AppendValues(raftlog.AppendValues(w.record, e.key), []types.Value{types.IntValue(int64(e.seq)), types.BoolValue(e.deleted)})
-	if w.count, w.last = w.count+1, e; len(w.record) < blockBytes || w.count < blockEntriesMin {
+func (w *runWriter) add(e *entry) error {
+	w.record = binary.AppendUvarint(binary.AppendUvarint(w.record, uint64(e.rowid)), uint64(e.seq-storedSeq))
+	switch {
+	case e.key != nil:
+		w.record = binary.AppendUvarint(raftlog.AppendValues(w.record, e.key), e.abbreviated)
+	case e.deleted:
+		w.record = append(w.record, 1)
+	default:
+		w.record = append(w.record, 0)
+	}
+	w.last = *e
+	w.run.count++
+	if w.run.count%blockEntries != 0 {
 		return nil
 	}
 	return w.endBlock()
 }
 
 func (w *runWriter) endBlock() error {
-	if w.count == 0 {
+	r, record := w.run, w.record
+	if len(record) == 0 {
 		return nil
 	}
-	r, record := w.run, w.record
-	w.last.key = own(slices.Clone(w.last.key)) // It may be a part of a block that was read.
-	r.blocks, r.count = append(r.blocks, block{last: w.last, place: r.file.spool.Size()}), r.count+w.count
-	w.record, w.count = record[:0], 0
+	if w.last.key != nil {
+		w.last.key = cloned(w.last.key) // It may be a part of a block that was read.
+	}
+	r.blocks, w.record = append(r.blocks, block{last: w.last, place: r.file.spool.Size()}), record[:0]
 	return r.file.spool.Append(record)
 }
 
@@ -99,8 +112,7 @@ func newFilter(keys int) filter {
 
 // bitsOf returns the word of a hash, and four bits in it. Rowids are their own hashes, so it mixes the hash first.
 func (f filter) bitsOf(hash uint64) (word *uint64, mask uint64) {
-	var encoded [8]byte
-	hash = xxh3.Hash(binary.LittleEndian.AppendUint64(encoded[:0], hash))
+	hash = mixed(hash)
 	for range 4 {
 		mask, hash = mask|1<<(hash%64), hash/64
 	}
@@ -115,4 +127,9 @@ func (f filter) add(hash uint64) {
 func (f filter) mayHave(hash uint64) bool {
 	word, mask := f.bitsOf(hash)
 	return *word&mask == mask
+}
+
+func mixed(n uint64) uint64 {
+	var encoded [8]byte
+	return xxh3.Hash(binary.LittleEndian.AppendUint64(encoded[:0], n))
 }

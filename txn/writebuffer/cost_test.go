@@ -2,7 +2,6 @@ package writebuffer
 
 import (
 	"cmp"
-	"errors"
 	"math/bits"
 	"strings"
 	"testing"
@@ -16,8 +15,6 @@ func numbered(n int64) []types.Value {
 	return []types.Value{types.IntValue(n), types.TextValue("word"), {}}
 }
 
-var onlyNumber = []bool{true, false, false}
-
 func (t *tree) entries() int {
 	count := t.memory.count
 	for _, r := range t.runs {
@@ -29,16 +26,16 @@ func (t *tree) entries() int {
 func TestLargeTransactionKeepsToItsBudget(t *testing.T) {
 	const budget, count = 64 << 10, 100_000
 	b, _ := newBuffer(t, budget)
-	table := b.AddTable(tableTree, fieldNames, true)
-	table.AddIndex(index)
+	table := newTable(t, b, tableTree.Name, true)
+	must(t, table.AddIndex(indexTree.Name))
 	for n := range int64(count) {
-		must(t, table.Insert(n*7919%count, numbered(n)))
+		must(t, table.Insert(changeOf(n*7919%count, numbered(n))))
 		if b.used > budget/2 || len(table.rows.runs) > bits.Len(count) {
 			t.Fatalf("%d rows have %d bytes in memory, and %d runs", n, b.used, len(table.rows.runs))
 		}
 	}
-	if n := b.trees[indexTree.Name].entries(); n > 0 {
-		t.Errorf("an index that nobody has opened has %d entries", n)
+	if table.indexes[indexTree.Name].entries != nil {
+		t.Error("an index that nobody has opened has a tree")
 	}
 	passed := 0
 	for absent := range uint64(1000) {
@@ -53,9 +50,9 @@ func TestLargeTransactionKeepsToItsBudget(t *testing.T) {
 
 func TestMergesKeepOnlyVersionsThatViewsSee(t *testing.T) {
 	b, _ := newBuffer(t, 0)
-	table := b.AddTable(tableTree, fieldNames, false)
+	table := newTable(t, b, tableTree.Name, false)
 	for n := range int64(1000) {
-		must(t, table.Update(1, 0, numbered(n), onlyNumber))
+		must(t, table.Update(changeOf(1, numbered(n)[:1])))
 		if n%250 == 0 {
 			defer b.View().Release()
 		}
@@ -67,12 +64,12 @@ func TestMergesKeepOnlyVersionsThatViewsSee(t *testing.T) {
 
 func TestUndoneVersionsDoNotPileUp(t *testing.T) {
 	b, _ := newBuffer(t, 1<<30)
-	table, other := b.AddTable(tableTree, fieldNames, false), b.AddTable(&storage.Tree{Name: "other"}, nil, true)
+	table, other := newTable(t, b, tableTree.Name, false), newTable(t, b, "other", true)
 	for n := range int64(1000) {
-		must(t, other.Insert(n, nil))
+		must(t, other.Insert(changeOf(n, nil)))
 		savepoint := b.View()
 		for range 2 {
-			must(t, table.Update(1, 0, numbered(n), onlyNumber))
+			must(t, table.Update(changeOf(1, numbered(n)[:1])))
 		}
 		b.RollbackTo(savepoint)
 		savepoint.Release()
@@ -84,15 +81,15 @@ func TestUndoneVersionsDoNotPileUp(t *testing.T) {
 
 func TestFindStopsAtItsKey(t *testing.T) {
 	b, _ := newBuffer(t, 1<<30)
-	table, stored := b.AddTable(tableTree, fieldNames, false), rows{}
+	table, stored := newTable(t, b, tableTree.Name, false), rows{}
 	for n := range int64(1000) {
 		stored[n] = numbered(n)
-		must(t, table.Delete(n, 0))
+		must(t, table.Delete(changeOf(n, nil)))
 	}
-	opened, err := b.View().Over(stored).Open(tableTree, storage.ByKey)
+	opened, err := b.View().Over(stored, schema{}).Open(tableTree, storage.ByKey)
 	must(t, err)
-	c := opened.(*Cursor)
-	if found, err := c.Find(numbered(0)[:1]); found || err != nil || c.stored.(*sliceCursor).steps > 1 {
+	c := opened.(*cursor)
+	if found, err := storage.Find(c, numbered(0)[:1]); found || err != nil || c.stored.(*sliceCursor).steps > 1 {
 		t.Errorf("Find gives %v, %v after %d steps", found, err, c.stored.(*sliceCursor).steps)
 	}
 }
@@ -100,10 +97,10 @@ func TestFindStopsAtItsKey(t *testing.T) {
 func TestUnchangedValueStaysInItsStoredRow(t *testing.T) {
 	b, _ := newBuffer(t, 1<<30)
 	row := append(numbered(1)[:2], types.TextValue(strings.Repeat("x", 1<<20)))
-	if must(t, b.AddTable(tableTree, fieldNames, false).Update(1, 0, row, onlyNumber)); b.end() > 100 {
-		t.Errorf("the log has %d bytes", b.end())
+	if must(t, newTable(t, b, tableTree.Name, false).Update(changeOf(1, row[:1]))); b.End() > 100 {
+		t.Errorf("the log has %d bytes", b.End())
 	}
-	c, err := b.View().Over(rows{2: row}).Open(tableTree, storage.ByKey) // Others have deleted that row.
+	c, err := b.View().Over(rows{2: row}, schema{}).Open(tableTree, storage.ByKey) // Others have deleted that row.
 	must(t, err)
 	fields, err := c.Select(allColumns)
 	must(t, err)
@@ -113,40 +110,52 @@ func TestUnchangedValueStaysInItsStoredRow(t *testing.T) {
 	}
 }
 
-func TestFullFileEndsAllChanges(t *testing.T) {
+func TestFullFileLeavesTheBufferWhole(t *testing.T) {
 	b, space := newBuffer(t, 0)
 	space.LimitBytes = 100 << 10
-	table := b.AddTable(tableTree, fieldNames, true)
-	must(t, table.Insert(0, numbered(0)))
+	table := newTable(t, b, tableTree.Name, true)
+	must(t, table.Insert(changeOf(0, numbered(0))))
 	savepoint := b.View()
 	var failure error
 	for n := int64(1); failure == nil && n < 100_000; n++ {
-		failure = table.Insert(n, numbered(n))
+		failure = table.Insert(changeOf(n, numbered(n)))
 	}
 	b.RollbackTo(savepoint)
-	if err := table.Insert(-1, numbered(0)); failure == nil || !errors.Is(err, failure) {
+	space.LimitBytes = -1
+	if err := table.Insert(changeOf(-1, numbered(0))); failure == nil || err != nil {
 		t.Errorf("after the failure %v a change gives %v", failure, err)
 	}
 	count := 0
-	if must(t, b.View().Rows(table, func(*Version) error { count++; return nil })); count != 1 {
-		t.Errorf("%d rows are left of the one before the savepoint", count)
+	if must(t, b.View().Rows(table, func(*Version) error { count++; return nil })); count != 2 {
+		t.Errorf("the table has %d rows, want one from before the savepoint and one from after the rollback", count)
+	}
+}
+
+func TestLongValueIsWrittenOnce(t *testing.T) {
+	b, _ := newBuffer(t, 1<<30)
+	table := newTable(t, b, tableTree.Name, true)
+	must(t, table.Insert(changeOf(1, append(numbered(1)[:2], types.TextValue(strings.Repeat("x", 1<<20))))))
+	for n := range int64(100) {
+		must(t, table.Update(changeOf(1, numbered(n)[:1])))
+	}
+	if b.Bytes() > 1<<20+10_000 {
+		t.Errorf("the buffer has %d bytes", b.Bytes())
 	}
 }
 
 // BenchmarkLoad inserts rows with scattered unique keys, and probes each batch of keys first.
 func BenchmarkLoad(bench *testing.B) {
 	b, _ := newBuffer(bench, 32<<20)
-	table := b.AddTable(tableTree, fieldNames, true)
-	table.AddIndex(index)
+	table := newTable(bench, b, tableTree.Name, true)
 	var keys storage.Cursor
 	var err error
 	for n := int64(0); bench.Loop(); n++ {
 		if n%4096 == 0 {
-			keys, err = b.View().Over(rows{}).Open(indexTree, storage.ByKey)
+			keys, err = b.View().Over(rows{}, schema{}).Open(indexTree, storage.ByKey)
 			must(bench, err)
 		}
 		row := numbered(int64(bits.Reverse64(uint64(n))))
-		_, err = keys.(*Cursor).Find(row[:2])
-		must(bench, cmp.Or(err, table.Insert(n, row)))
+		_, err = storage.Find(keys, row[:2])
+		must(bench, cmp.Or(err, table.Insert(changeOf(n, row))))
 	}
 }

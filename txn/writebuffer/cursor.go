@@ -1,199 +1,213 @@
 package writebuffer
 
 import (
+	"cmp"
 	"math"
-	"slices"
 
 	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/types"
 )
 
-// Over returns a snapshot with the changes of the view. Its cursors are of the type *Cursor for the trees that the buffer has been given.
-func (v View) Over(under storage.Snapshot) storage.Snapshot { return merged{under, v} }
+// cursor is a storage.Cursor that merges a stored tree with that of the buffer.
+type cursor struct {
+	snapshot *Snapshot
+	table    *Table
+	tree     *storage.Tree
+	use      storage.Use
 
-type merged struct {
-	storage.Snapshot
-	view View
+	// Each side stands on its next entry that counts, if it has one. stored is nil where the buffer has the whole tree.
+	own       iterator
+	stored    storage.Cursor
+	hasStored bool
+	// onOwn tells that the buffer has the entry of the cursor. onBoth tells that the stored side is on the row which that entry replaces.
+	onOwn, onBoth bool
+	// until is the key that Until has given for the next Seek.
+	until []types.Value
+
+	versions versionReader
+	// version is that of the entry, or nil before a reader needs it.
+	version *Version
+	// given counts the entries that only the buffer has had.
+	given int64
 }
 
-// Open implements storage.Snapshot.
-func (m merged) Open(stored *storage.Tree, use storage.Use) (_ storage.Cursor, err error) {
-	t := m.view.buffer.trees[stored.Name]
-	if t == nil {
-		return m.Snapshot.Open(stored, use)
-	}
-	c := &Cursor{tree: t, end: m.view.end, under: m.Snapshot}
-	if err = t.catchUp(c.end, c.under); err == nil && !t.table.created {
-		c.stored, err = c.under.Open(stored, use)
-	}
-	return c, err
-}
-
-// Cursor is a storage.Cursor that merges a stored tree with that of the buffer.
-type Cursor struct {
-	tree  *tree
-	end   seq
-	under storage.Snapshot
-
-	// Each side stands on its next entry that counts, if it has one. stored is nil for a table that the transaction has created.
-	stored            storage.Cursor
-	own               entry
-	hasStored, hasOwn bool
-	// onOwn tells which side comes first, and so has the entry of the cursor.
-	onOwn    bool
-	backward bool
-	// prefix is the key of the last Find. It is empty after Seek.
-	prefix []types.Value
-}
+// Until implements storage.Cursor.
+func (c *cursor) Until(key []types.Value) { c.until = key }
 
 // Seek implements storage.Cursor.
-func (c *Cursor) Seek(key []types.Value, beyond, backward bool) (bool, error) {
-	c.prefix = c.prefix[:0]
-	return c.seek(key, beyond, backward)
-}
-
-// Find moves to the first entry that begins with a key, and reports whether there is one. Step then stays among such entries.
-func (c *Cursor) Find(key []types.Value) (bool, error) {
-	c.prefix = own(append(c.prefix[:0], key...))
-	return c.seek(c.prefix, false, false)
-}
-
-func (c *Cursor) seek(key []types.Value, beyond, backward bool) (bool, error) {
-	c.backward = backward
-	err := c.moveOwn(key, beyond) // This comes first, since the key may lie in a page of the stored cursor.
-	if err == nil && c.stored != nil {
-		err = c.passHidden(c.stored.Seek(key, beyond, backward))
+func (c *cursor) Seek(key []types.Value, beyond, backward bool) (bool, error) {
+	from := bound{key, beyond, backward, c.until}
+	c.until = nil
+	if _, stacked := c.stored.(*cursor); c.own.tree.slow && !stacked { // The basis of a shortcut knows no other buffer.
+		return c.seekByShortcut(from)
 	}
-	return c.choose(err)
+	steps := c.table.buffer.Steps()
+	found, err := c.seek(from)
+	if c.table.buffer.Steps()-steps >= slowSteps {
+		c.own.tree.slow = true
+	}
+	return found, err
+}
+
+func (c *cursor) seek(from bound) (bool, error) {
+	err := c.passStale(c.own.seek(from)) // This comes first, since the key may lie in a page of the stored cursor.
+	if err == nil && c.stored != nil {
+		c.stored.Until(from.until)
+		err = c.passHidden(c.stored.Seek(from.key, from.beyond, from.backward))
+	}
+	return c.settle(err)
 }
 
 // Step implements storage.Cursor.
-func (c *Cursor) Step(backward bool) (bool, error) {
-	switch {
-	case !c.hasStored && !c.hasOwn:
+func (c *cursor) Step(backward bool) (bool, error) {
+	if !c.hasStored && !c.own.valid {
 		return false, nil
-	case backward != c.backward: // The other side is ahead in the wrong direction.
-		key := make([]types.Value, len(c.tree.stored.Keys))
-		if len(key) > 0 {
-			if err := c.Keys(key); err != nil {
-				return false, err
-			}
-		}
-		return c.seek(append(own(key), types.IntValue(c.RowID())), true, backward)
-	case c.onOwn:
-		return c.choose(c.moveOwn(c.own.key, true))
 	}
-	return c.choose(c.passHidden(c.stored.Step(backward)))
+	if backward == c.own.backward {
+		return c.settle(c.advance())
+	}
+	key, err := c.place() // The other side is ahead in the wrong direction.
+	if err != nil {
+		return false, err
+	}
+	return c.Seek(key, true, backward)
 }
 
-// moveOwn moves the buffer's side to the first entry from a key on that counts.
-func (c *Cursor) moveOwn(key []types.Value, beyond bool) (err error) {
-	for ; ; key, beyond = c.own.key, true {
-		if c.own, c.hasOwn, err = c.tree.next(bound{key, beyond, c.backward, c.prefix}, c.end); !c.hasOwn {
-			return err
-		}
-		version := c.own
-		if c.tree.index != nil {
-			version, _, err = c.tree.table.versionOf(c.own.rowID(), c.end)
-		}
-		if err != nil || version.seq == c.own.seq && !version.deleted {
+// place returns a copy of the entry's key, with its rowid.
+func (c *cursor) place() (key []types.Value, err error) {
+	if key = make([]types.Value, len(c.own.tree.keys)); len(key) > 0 {
+		err = c.Keys(key)
+	}
+	return append(cloned(key), types.IntValue(c.RowID())), err
+}
+
+// advance moves the sides that have the entry of the cursor.
+func (c *cursor) advance() error {
+	if c.onOwn {
+		if err := c.passStale(c.own.step()); err != nil || !c.onBoth {
 			return err
 		}
 	}
+	return c.passHidden(c.stored.Step(c.own.backward))
 }
 
-// passHidden follows a move of the stored side, and goes on while the view has a version of that row.
-func (c *Cursor) passHidden(more bool, err error) error {
-	for c.hasStored = false; more; more, err = c.stored.Step(c.backward) {
-		if len(c.prefix) > 0 {
-			if order, err := c.stored.Compare(c.prefix); order != 0 || err != nil {
-				return err
-			}
-		}
-		if _, hidden, err := c.tree.table.versionOf(c.stored.RowID(), c.end); !hidden {
-			c.hasStored = true
+// passStale follows a move of the buffer's side of an index, and goes on while the view has another version of that row.
+func (c *cursor) passStale(err error) error {
+	for ; err == nil && c.own.valid && c.tree.Keys != nil && c.table.replaces; err = c.own.step() {
+		version, changed, err := c.table.versionOf(c.own.entry.rowid, c.own.end)
+		if !changed || version.seq == c.own.entry.seq {
 			return err
 		}
 	}
 	return err
 }
 
-// choose follows a move that may have failed. It sets onOwn, and reports whether the cursor has an entry.
-func (c *Cursor) choose(err error) (bool, error) {
-	if c.onOwn = c.hasOwn; err == nil && c.hasOwn && c.hasStored {
-		var order int
-		order, err = c.stored.Compare(c.own.key)
-		c.onOwn = order > 0 != c.backward
+// passHidden follows a move of the stored side. In an index it goes on while the view has a version of that row.
+func (c *cursor) passHidden(more bool, err error) error {
+	for c.hasStored = false; more; more, err = c.stored.Step(c.own.backward) {
+		if len(c.own.until) > 0 {
+			if order, err := c.stored.Compare(c.own.until); err != nil || c.own.passes(order) {
+				c.stored.Reject()
+				return err
+			}
+		}
+		if c.hasStored = c.tree.Keys == nil; c.hasStored {
+			return nil
+		}
+		if _, hidden, err := c.table.versionOf(c.stored.RowID(), c.own.end); !hidden {
+			c.hasStored = true
+			return err
+		}
+		c.stored.Reject()
 	}
-	return err == nil && (c.hasOwn || c.hasStored), err
+	return err
+}
+
+// settle follows a move that may have failed. It passes over deleted rows, and reports whether the cursor has an entry.
+func (c *cursor) settle(err error) (bool, error) {
+	for c.version = nil; err == nil; err = c.advance() {
+		if err := c.choose(); err != nil {
+			return false, err
+		}
+		switch {
+		case !c.onOwn:
+			return c.hasStored, nil
+		case !c.own.entry.deleted && !c.onBoth:
+			c.given++
+			return true, nil
+		case !c.own.entry.deleted:
+			return true, nil
+		case c.onBoth:
+			c.stored.Reject()
+		}
+	}
+	return false, err
+}
+
+// choose finds the side that comes first.
+func (c *cursor) choose() (err error) {
+	c.onOwn, c.onBoth = c.own.valid, false
+	if !c.own.valid || !c.hasStored {
+		return nil
+	}
+	order := 0
+	if c.tree.Keys != nil {
+		order, err = c.stored.Compare(c.own.entry.key)
+	}
+	if order == 0 {
+		order = cmp.Compare(c.stored.RowID(), c.own.entry.rowid)
+	}
+	c.onOwn, c.onBoth = order == 0 || c.own.passes(order), order == 0
+	return err
 }
 
 // Compare implements storage.Cursor.
-func (c *Cursor) Compare(key []types.Value) (int, error) {
+func (c *cursor) Compare(key []types.Value) (int, error) {
 	if c.onOwn {
-		return c.tree.compare(c.own.key, key), nil
+		return c.own.tree.compare(&c.own.entry, key), nil
 	}
 	return c.stored.Compare(key)
 }
 
 // Keys implements storage.Cursor.
-func (c *Cursor) Keys(into []types.Value) error {
+func (c *cursor) Keys(into []types.Value) error {
 	if c.onOwn {
-		copy(into, c.own.key)
+		copy(into, c.own.entry.key)
 		return nil
 	}
 	return c.stored.Keys(into)
 }
 
 // RowID implements storage.Cursor.
-func (c *Cursor) RowID() int64 {
+func (c *cursor) RowID() int64 {
 	if c.onOwn {
-		return c.own.rowID()
+		return c.own.entry.rowid
 	}
 	return c.stored.RowID()
 }
 
+// seq is the sequence number of the entry.
+func (c *cursor) seq() Seq {
+	if c.onOwn {
+		return c.own.entry.seq
+	}
+	return storedSeq
+}
+
 // Reject implements storage.Cursor. The stored side is never behind the cursor, so its entry is beyond the range in either case.
-func (c *Cursor) Reject() {
+func (c *cursor) Reject() {
 	if c.hasStored {
 		c.stored.Reject()
+	}
+	if c.onOwn && !c.onBoth {
+		c.given--
 	}
 }
 
 // RowIDAhead implements storage.Cursor. It counts only stored pages.
-func (c *Cursor) RowIDAhead(pages int) int64 {
+func (c *cursor) RowIDAhead(pages int) int64 {
 	if !c.hasStored {
 		return math.MaxInt64
 	}
 	return max(c.stored.RowIDAhead(pages), c.RowID())
-}
-
-// Select implements storage.Cursor.
-func (c *Cursor) Select(columns []storage.Column) (_ storage.Reader, err error) {
-	table := c.tree.table
-	r := &columnReader{cursor: c, versions: table.buffer.newReader()}
-	if r.own, err = table.newFieldReader(c.under, slices.Clone(columns)); err == nil && c.stored != nil {
-		r.stored, err = c.stored.Select(columns)
-	}
-	return r, err
-}
-
-// columnReader reads from the side that has the entry of a cursor.
-type columnReader struct {
-	cursor   *Cursor
-	stored   storage.Reader
-	versions *versionReader
-	own      *fieldReader
-}
-
-// Read implements storage.Reader.
-func (r *columnReader) Read(slots []types.Value) error {
-	if !r.cursor.onOwn {
-		return r.stored.Read(slots)
-	}
-	v, err := r.versions.read(r.cursor.own.seq)
-	if err != nil {
-		return err
-	}
-	return r.own.read(v, slots)
 }

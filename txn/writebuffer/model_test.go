@@ -39,7 +39,7 @@ type moment struct {
 
 // pair is a cursor of the buffer, and one of a sorted slice.
 type pair struct {
-	got    *Cursor
+	got    *cursor
 	fields storage.Reader
 	want   *sliceCursor
 	prefix []types.Value
@@ -60,6 +60,18 @@ func newBuffer(t testing.TB, budget int64) (*Buffer, *spill.Space) {
 	return b, space
 }
 
+func newTable(t testing.TB, b *Buffer, name string, created bool) *Table {
+	table, err := b.addTable(name, created)
+	must(t, err)
+	table.Fields(fieldNames)
+	return table
+}
+
+// changeOf gives a row some values, from its first field on.
+func changeOf(rowid int64, values []types.Value) *Change {
+	return &Change{RowID: rowid, Fields: []int{0, 1, 2}[:len(values)], Values: values}
+}
+
 func same(a, b []types.Value) bool { return slices.EqualFunc(a, b, types.Value.Identical) }
 
 func hashOf(row []types.Value) int64 {
@@ -76,13 +88,18 @@ func TestAgainstSortedSlices(t *testing.T) {
 			}
 			var space *spill.Space
 			m.buffer, space = newBuffer(t, budget)
-			m.other = m.buffer.AddTable(&storage.Tree{Name: "other"}, nil, true)
-			m.now, m.table = maps.Clone(m.stored), m.buffer.AddTable(tableTree, fieldNames, created)
-			m.table.AddIndex(index)
+			m.other = newTable(t, m.buffer, "other", true)
+			m.now, m.table = maps.Clone(m.stored), newTable(t, m.buffer, tableTree.Name, created)
+			if seed%4 == 1 { // The index is a new one, on rows that have changed before.
+				for range rowIDs {
+					m.change()
+				}
+				must(t, m.table.AddIndex(indexTree.Name))
+			}
 			for step := range int64(8000) {
 				m.act(step)
 			}
-			if m.commit(); (space.Made == 0) != (budget == 1<<30) || space.Made > 2 {
+			if m.commit(); (space.Made == 0) != (budget == 1<<30) || space.Made > 3 {
 				t.Errorf("a buffer of %d bytes has made %d files", budget, space.Made)
 			}
 		})
@@ -95,6 +112,8 @@ func (m *model) row() []types.Value {
 	row := []types.Value{types.IntValue(m.Int64N(m.rowIDs/8 + 3)), types.TextValue(string("aAbBc"[m.IntN(5)])), types.TextValue(strings.Repeat("x", m.IntN(99)))}
 	if at := m.IntN(20); at < len(row) {
 		row[at] = types.Value{}
+	} else if at == len(row) {
+		row[2] = types.TextValue(strings.Repeat("y", longBytes+m.IntN(99)))
 	}
 	return row
 }
@@ -115,7 +134,7 @@ func (m *model) act(step int64) {
 		m.buffer.RollbackTo(to.view)
 		m.now, m.changed, m.moments = maps.Clone(to.rows), m.changed[:to.changes], m.moments[:at+1]
 	case n < 50:
-		must(m, m.other.Insert(step, nil))
+		must(m, m.other.Insert(changeOf(step, nil)))
 	case n < 500:
 		m.change()
 	default:
@@ -128,19 +147,21 @@ func (m *model) change() {
 	m.changed = append(m.changed, rowid)
 	switch old := m.now[rowid]; {
 	case old == nil:
-		must(m, m.table.Insert(rowid, row))
+		must(m, m.table.Insert(changeOf(rowid, row)))
 	case m.IntN(3) == 0:
-		must(m, m.table.Delete(rowid, hashOf(old)))
+		must(m, m.table.Delete(&Change{RowID: rowid, Hash: hashOf(old)}))
 		delete(m.now, rowid)
 		return
 	default:
-		assigned := []bool{m.IntN(2) == 0, m.IntN(2) == 0, m.IntN(2) == 0}
-		must(m, m.table.Update(rowid, hashOf(old), row, assigned))
+		c := &Change{RowID: rowid, Hash: hashOf(old)}
 		for i := range row {
-			if !assigned[i] {
+			if m.IntN(2) == 0 {
 				row[i] = old[i]
+			} else {
+				c.Fields, c.Values = append(c.Fields, i), append(c.Values, row[i])
 			}
 		}
+		must(m, m.table.Update(c))
 	}
 	m.now[rowid] = row
 }
@@ -150,11 +171,11 @@ var allColumns = []storage.Column{{Name: "number"}, {Name: "word", Slot: 1}, {Na
 // read moves both cursors of a pair in the same way, and compares where they are.
 func (m *model) read(at *moment, tree *storage.Tree) {
 	if at.pairs[tree] == nil {
-		c, err := at.view.Over(m.stored).Open(tree, storage.ByKey)
+		c, err := at.view.Over(m.stored, schema{}).Open(tree, storage.ByKey)
 		must(m, err)
 		fields, err := c.Select(allColumns)
 		must(m, err)
-		at.pairs[tree] = &pair{got: c.(*Cursor), fields: fields, want: at.rows.sorted(tree)}
+		at.pairs[tree] = &pair{got: c.(*cursor), fields: fields, want: at.rows.sorted(tree)}
 	}
 	p, key := at.pairs[tree], append(m.row()[:len(tree.Keys)], types.IntValue(m.rowID()))
 	if !m.move(p, key[:m.IntN(len(key)+1)]) {
@@ -173,12 +194,15 @@ func (m *model) move(p *pair, key []types.Value) (found bool) {
 	var err error
 	switch n := m.IntN(10); {
 	case p.placed && n < 7:
-		backward := p.got.backward != (n == 0)
+		backward := p.got.own.backward != (n == 0)
+		if n == 0 {
+			p.prefix = nil
+		}
 		found, err = p.got.Step(backward)
 		p.placed, _ = p.want.Step(backward)
 	case n%3 == 0:
 		p.prefix = key
-		found, err = p.got.Find(key)
+		found, err = storage.Find(p.got, key)
 		p.placed, _ = p.want.Seek(key, false, false)
 	default:
 		p.prefix = nil
@@ -192,33 +216,36 @@ func (m *model) move(p *pair, key []types.Value) (found bool) {
 	return found
 }
 
-// commit applies the buffer to the stored rows, which must then be those that the transaction has seen.
+// commit applies the log of the buffer to the stored rows, which must then be those that the transaction has seen.
 func (m *model) commit() {
-	view := m.buffer.View()
-	defer view.Release()
-	var logged, applied []int64
-	must(m, view.InOrder(func(v *Version) error {
-		if v.Table == m.table {
-			logged = append(logged, v.RowID)
+	var logged []int64
+	must(m, m.table.Scan(0, m.buffer.End(), func(v *Version) error {
+		old, row := m.stored[v.RowID], make([]types.Value, len(fieldNames))
+		if v.Found() != (old != nil) || v.Found() && v.Hash != hashOf(old) || v.First() == slices.Contains(logged, v.RowID) {
+			return fmt.Errorf("the version %+v does not fit the row %v", v, old)
 		}
-		return nil
-	}))
-	must(m, view.Rows(m.table, func(v *Version) error {
-		old, row := m.stored[v.RowID], own(slices.Clone(v.Fields))
-		if v.Replaces != (old != nil) || v.Replaces && v.Hash != hashOf(old) || v.Deleted && old == nil {
-			return fmt.Errorf("the version %+v does not fit the stored row %v", v, old)
-		}
+		copy(row, old)
 		for i := range row {
-			if !v.Given[i] {
-				row[i] = old[i]
+			if v.has(i) {
+				value, err := v.Value(i)
+				must(m, err)
+				row[i] = value.Clone()
 			}
 		}
-		if m.stored[v.RowID], applied = row, append(applied, v.RowID); v.Deleted {
+		if m.stored[v.RowID], logged = row, append(logged, v.RowID); v.Deleted() {
 			delete(m.stored, v.RowID)
 		}
 		return nil
 	}))
-	if !maps.EqualFunc(m.stored, m.now, same) || !slices.IsSorted(applied) || !slices.Equal(logged, m.changed) {
+	if !maps.EqualFunc(m.stored, m.now, same) || !slices.Equal(logged, m.changed) {
 		m.Errorf("COMMIT stores %d rows by %d changes, which differ from the %d rows by %d changes that were seen", len(m.stored), len(logged), len(m.now), len(m.changed))
+	}
+	var last []int64
+	must(m, m.buffer.View().Rows(m.table, func(v *Version) error {
+		last = append(last, v.RowID)
+		return nil
+	}))
+	if slices.Sort(logged); !slices.Equal(last, slices.Compact(logged)) {
+		m.Errorf("Rows gives %v", last)
 	}
 }

@@ -1,7 +1,6 @@
 package writebuffer
 
 import (
-	"cmp"
 	"slices"
 	"sort"
 )
@@ -34,91 +33,118 @@ func (r *run) entriesOf(block int) ([]entry, error) {
 	return r.file.read(r.blocks[block].place, r.width)
 }
 
-// A search is given a test, reached, that holds for some entry and for all after it.
-
-func (r *run) firstBlock(reached func(*entry) bool) int {
-	return sort.Search(len(r.blocks), func(i int) bool { return reached(&r.blocks[i].last) })
-}
-
-func firstEntry(entries []entry, reached func(*entry) bool) int {
-	return sort.Search(len(entries), func(i int) bool { return reached(&entries[i]) })
-}
-
-// find returns the first entry that is reached, or with backward the one before that.
-func (r *run) find(reached func(*entry) bool, backward bool) (e entry, found bool, err error) {
-	n := r.firstBlock(reached)
-	if n < len(r.blocks) {
-		entries, err := r.entriesOf(n)
-		switch at := firstEntry(entries, reached); {
-		case at == len(entries):
-			return e, false, cmp.Or(err, error(errDamaged))
-		case !backward:
-			return entries[at], true, nil
-		case at > 0:
-			return entries[at-1], true, nil
-		}
-	}
-	if !backward || n == 0 {
-		return e, false, nil
-	}
-	return r.blocks[n-1].last, true, nil
-}
-
-// insert puts an entry before the first that is reached.
-func (r *run) insert(e entry, reached func(*entry) bool) {
-	if r.count++; len(r.blocks) == 0 {
-		r.blocks = []block{blockOf([]entry{e})}
-		return
-	}
-	n := min(r.firstBlock(reached), len(r.blocks)-1)
-	entries := slices.Insert(r.blocks[n].entries, firstEntry(r.blocks[n].entries, reached), e)
-	if half := len(entries) / 2; len(entries) == blockEntriesMax {
-		r.blocks, entries = slices.Insert(r.blocks, n+1, blockOf(slices.Clone(entries[half:]))), entries[:half]
-	}
-	r.blocks[n] = blockOf(entries)
-}
-
 func blockOf(entries []entry) block { return block{last: entries[len(entries)-1], entries: entries} }
 
-// remove takes out the first entry that is reached, if that is the one of a version.
-func (r *run) remove(version seq, reached func(*entry) bool) bool {
-	n := r.firstBlock(reached)
-	if n == len(r.blocks) {
-		return false
+// position is a place in a run. The zero value of all fields but run stands for none.
+type position struct {
+	run       *run
+	block, at int
+	entries   []entry
+}
+
+func (p *position) valid() bool { return p.entries != nil }
+
+func (p *position) entry() *entry { return &p.entries[p.at] }
+
+// load moves to the first entry of a block, which the run may lack.
+func (p *position) load(block int) (err error) {
+	p.block, p.at, p.entries = block, 0, nil
+	if block >= 0 && block < len(p.run.blocks) {
+		p.entries, err = p.run.entriesOf(block)
 	}
-	entries := r.blocks[n].entries
-	switch at := firstEntry(entries, reached); {
-	case entries[at].seq != version:
-		return false
-	case len(entries) == 1:
-		r.blocks = slices.Delete(r.blocks, n, n+1)
+	return err
+}
+
+// seek moves to the first entry that is reached, or with backward to the one before that. reached holds for some entry and for all after it.
+func (p *position) seek(reached func(*entry) bool, backward bool) error {
+	blocks := p.run.blocks
+	n := len(blocks)
+	if n > 0 && reached(&blocks[n-1].last) { // Most new keys come after all others.
+		n = sort.Search(n-1, func(i int) bool { return reached(&blocks[i].last) })
+	}
+	if err := p.load(n); err != nil {
+		return err
+	}
+	if p.valid() {
+		p.at = sort.Search(len(p.entries)-1, func(i int) bool { return reached(&p.entries[i]) })
+	}
+	if backward {
+		return p.step(true)
+	}
+	return nil
+}
+
+func (p *position) step(backward bool) (err error) {
+	switch {
+	case backward && p.at > 0:
+		p.at--
+	case backward:
+		err = p.load(p.block - 1)
+		p.at = len(p.entries) - 1
+	case p.at+1 < len(p.entries):
+		p.at++
 	default:
-		r.blocks[n] = blockOf(slices.Delete(entries, at, at+1))
+		err = p.load(p.block + 1)
 	}
+	return err
+}
+
+// remove takes the entry out of a run in memory.
+func (p *position) remove() {
+	r := p.run
 	r.count--
-	return true
+	if len(p.entries) == 1 {
+		r.blocks = slices.Delete(r.blocks, p.block, p.block+1)
+	} else {
+		r.blocks[p.block] = blockOf(slices.Delete(p.entries, p.at, p.at+1))
+	}
+}
+
+// insert puts an entry into a run in memory, before the first that is reached.
+func (r *run) insert(e entry, reached func(*entry) bool) {
+	r.count++
+	p := position{run: r}
+	_ = p.seek(reached, false) // Only a file can fail.
+	switch last := len(r.blocks) - 1; {
+	case p.valid():
+		entries := slices.Insert(p.entries, p.at, e)
+		if half := len(entries) / 2; len(entries) >= blockEntriesMax {
+			r.blocks, entries = slices.Insert(r.blocks, p.block+1, blockOf(slices.Clone(entries[half:]))), entries[:half]
+		}
+		r.blocks[p.block] = blockOf(entries)
+	case last < 0:
+		r.blocks = append(r.blocks, blockOf([]entry{e}))
+	case len(r.blocks[last].entries) < blockEntriesMax-1:
+		r.blocks[last] = blockOf(append(r.blocks[last].entries, e))
+	default:
+		r.blocks = append(r.blocks, blockOf(append(make([]entry, 0, blockEntriesMax), e)))
+	}
 }
 
 // merge gives take the entries of some runs in their order.
-func merge(runs []*run, order func(a, b *entry) int, take func(entry) error) (err error) {
-	rest, blocksRead := make([][]entry, len(runs)), make([]int, len(runs))
-	for err == nil {
-		least := -1
-		for i, r := range runs {
-			if len(rest[i]) == 0 && blocksRead[i] < len(r.blocks) {
-				if rest[i], err = r.entriesOf(blocksRead[i]); err != nil {
-					return err
-				}
-				blocksRead[i]++
-			}
-			if len(rest[i]) > 0 && (least < 0 || order(&rest[i][0], &rest[least][0]) < 0) {
-				least = i
-			}
+func merge(runs []*run, order func(a, b *entry) int, take func(*entry) error) error {
+	heads := make([]position, len(runs))
+	for i := range heads {
+		heads[i].run = runs[i]
+		if err := heads[i].load(0); err != nil {
+			return err
 		}
-		if least < 0 {
-			break
-		}
-		err, rest[least] = take(rest[least][0]), rest[least][1:]
 	}
-	return err
+	for {
+		var least *position
+		for i := range heads {
+			if p := &heads[i]; p.valid() && (least == nil || order(p.entry(), least.entry()) < 0) {
+				least = p
+			}
+		}
+		if least == nil {
+			return nil
+		}
+		if err := take(least.entry()); err != nil {
+			return err
+		}
+		if err := least.step(false); err != nil {
+			return err
+		}
+	}
 }

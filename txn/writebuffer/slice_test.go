@@ -13,11 +13,10 @@ import (
 var (
 	fieldNames = []string{"number", "word", "note"}
 	tableTree  = &storage.Tree{Name: "table"}
-	indexTree  = &storage.Tree{Name: "index", Partial: true, Keys: []storage.Key{
+	indexTree  = &storage.Tree{Name: "index", Table: "table", Partial: true, Keys: []storage.Key{
 		{Desc: true},
 		{Collation: "caseless", Compare: func(a, b []byte) int { return bytes.Compare(bytes.ToLower(a), bytes.ToLower(b)) }},
 	}}
-	index = Index{Stored: indexTree, Reads: []int{0, 1}, AppendKey: appendKey, Hash: func(key []types.Value) uint64 { return uint64(key[0].Int64()) }}
 )
 
 func appendKey(key, row []types.Value) ([]types.Value, error) {
@@ -27,10 +26,29 @@ func appendKey(key, row []types.Value) ([]types.Value, error) {
 	return append(key, row[:2]...), nil
 }
 
+// schema implements Schema for that index.
+type schema struct{ version uint64 }
+
+func (s schema) Version(*storage.Tree) uint64 { return s.version }
+
+func (schema) Outdated(*storage.Tree) bool { return false }
+
+func (schema) Keys(*storage.Tree) (Keys, error) {
+	return Keys{Reads: storage.Named(fieldNames[:2]...), Width: 2, Each: func(row []types.Value, take func([]types.Value)) error {
+		key, err := appendKey(nil, row)
+		if key != nil {
+			take(key)
+		}
+		return err
+	}}, nil
+}
+
 // rows is a state of that table, and a storage.Snapshot whose trees are sorted slices.
 type rows map[int64][]types.Value
 
 func (r rows) Pages() (hits, reads int64) { return 0, 0 }
+
+func (r rows) Has(*storage.Tree) bool { return true }
 
 func (r rows) Open(tree *storage.Tree, _ storage.Use) (storage.Cursor, error) {
 	return r.sorted(tree), nil
@@ -72,6 +90,10 @@ func (c *sliceCursor) moveTo(at int) (bool, error) {
 	c.at = at
 	return at >= 0 && at < len(c.keys), nil
 }
+
+func (c *sliceCursor) Until([]types.Value) {}
+
+func (c *sliceCursor) Reject() {}
 
 func (c *sliceCursor) Seek(key []types.Value, beyond, backward bool) (bool, error) {
 	first := sort.Search(len(c.keys), func(i int) bool { return c.compare(c.keys[i], key) >= 0 })

@@ -1,227 +1,247 @@
 package writebuffer
 
 import (
-	"cmp"
-	"fmt"
-	"slices"
+	"sort"
 
-	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 )
 
 // Table has the changed rows of one table.
 type Table struct {
 	buffer *Buffer
 	number int
-	// fields are the names by which cursors select the values of a row.
-	fields []string
-	// created tells that no snapshot has the table or its indexes.
+	// created tells that the table has no rows outside of the buffer.
 	created bool
-	rows    *tree
-	// written is the part of the log that has its versions.
-	written span
+	// fields are numbered in the order in which anybody has named them.
+	fields  []field
+	numbers map[string]int
+	rows    tree
+	// indexes has those that were added or opened, by their names.
+	indexes map[string]*index
+
+	// written are the parts of the log that have its versions, and few others.
+	written []span
+	// last is the greatest rowid that a version has had, and at least 0.
+	last int64
+	// bytes is the size of all its versions.
+	bytes int64
+	// replaces tells that a version has taken the place of another, or of a stored row.
+	replaces bool
 }
 
-// AddTable has the buffer take changes of a stored table or, with created, of one that has no rows outside of the buffer.
-func (b *Buffer) AddTable(stored *storage.Tree, fields []string, created bool) *Table {
-	t := &Table{buffer: b, number: len(b.tables), fields: fields, created: created, written: span{b.end(), b.end()}}
-	t.rows = &tree{table: t, stored: stored, hash: func(key []types.Value) uint64 { return uint64(key[0].Int64()) }}
-	b.tables, b.trees[stored.Name] = append(b.tables, t), t.rows
-	return t
+// field is a column by the name under which cursors select it.
+type field struct {
+	name string
+	// added tells that the stored rows lack it. These show missing, and so do the versions from before.
+	added   bool
+	missing types.Value
 }
 
-// Index describes an index of a table.
-type Index struct {
-	Stored *storage.Tree
-	// AppendKey appends the key of a row, or nothing if the index leaves the row out. It reads only the fields Reads.
-	AppendKey func(key, row []types.Value) ([]types.Value, error)
-	Reads     []int
-	// Hash, unless it is nil, is the same for equal keys. With it Cursor.Find passes over the runs that lack a key.
-	Hash func(key []types.Value) uint64
+// Create gives a name a new table, which hides all that the buffer or a snapshot has under that name.
+func (b *Buffer) Create(name string) (*Table, error) { return b.addTable(name, true) }
+
+// Open returns the table that takes the changes under a name.
+func (b *Buffer) Open(name string) (*Table, error) {
+	if t := b.Table(name); t != nil {
+		return t, nil
+	}
+	return b.addTable(name, false)
 }
 
-// AddIndex has cursors of an index show the changes of the table, also the earlier ones.
-func (t *Table) AddIndex(ix Index) {
-	t.buffer.trees[ix.Stored.Name] = &tree{table: t, stored: ix.Stored, hash: ix.Hash, index: &ix, indexed: t.written.from}
+func (b *Buffer) addTable(name string, created bool) (*Table, error) {
+	t := &Table{buffer: b, number: len(b.tables), created: created, numbers: map[string]int{}, rows: tree{buffer: b}}
+	b.tables = append(b.tables, t)
+	if created {
+		return t, b.Bind(name, t)
+	}
+	// Such a table changes nothing by itself, so a rollback leaves it.
+	b.names[name] = &binding{table: t, since: b.End() - 1, earlier: b.names[name]}
+	return t, nil
 }
 
-// Insert adds a row under a rowid that no row has now.
-func (t *Table) Insert(rowid int64, fields []types.Value) error {
-	return t.change(rowid, false, 0, func(v *Version) {
-		v.Deleted = false
-		for i := range fields {
-			v.Given[i], v.Fields[i] = true, fields[i]
-		}
-	})
+// Created tells whether the table has no stored rows. It takes nil.
+func (t *Table) Created() bool { return t != nil && t.created }
+
+// LastRowID returns the greatest rowid that a version has had, and at least 0.
+func (t *Table) LastRowID() int64 { return t.last }
+
+// Bytes is the size of all versions, also of those that were replaced or undone.
+func (t *Table) Bytes() int64 { return t.bytes }
+
+// Field returns the number by which changes and versions know a field.
+func (t *Table) Field(name string) int {
+	number, known := t.numbers[name]
+	if !known {
+		number = len(t.fields)
+		t.fields, t.numbers[name] = append(t.fields, field{name: name}), number
+	}
+	return number
 }
 
-// Update gives a row the fields that are marked as assigned. hash is that of the row before.
-func (t *Table) Update(rowid, hash int64, fields []types.Value, assigned []bool) error {
-	return t.change(rowid, true, hash, func(v *Version) {
-		for i := range assigned {
-			if assigned[i] {
-				v.Given[i], v.Fields[i] = true, fields[i]
-			}
-		}
-	})
+// Fields is Field for each of some names.
+func (t *Table) Fields(names []string) []int {
+	numbers := make([]int, len(names))
+	for i, name := range names {
+		numbers[i] = t.Field(name)
+	}
+	return numbers
 }
 
-// Delete takes away a row, which has a hash.
-func (t *Table) Delete(rowid, hash int64) error {
-	return t.change(rowid, true, hash, func(v *Version) {
-		v.Deleted = true
-		clear(v.Given)
-	})
+// AddField gives the table a new column, in which all present rows show one value.
+func (t *Table) AddField(name string, missing types.Value) error {
+	n := t.Field(name)
+	was, is := t.fields[n], field{name, true, missing.Clone()}
+	return t.buffer.define(func() { t.fields[n] = is }, func() { t.fields[n] = was })
 }
 
-// change appends the version that edit makes of the last one. found and hash count only for the first change of a row.
-func (t *Table) change(rowid int64, found bool, hash int64, edit func(*Version)) error {
+// Added tells whether AddField has given the table a field.
+func (t *Table) Added(name string) bool { return t.fields[t.Field(name)].added }
+
+// Change is what happens to one row.
+type Change struct {
+	Tag   Tag
+	RowID int64
+	// Hash is that of the old row, if there is one.
+	Hash int64
+	// Fields are the numbers of those that get the Values.
+	Fields []int
+	Values []types.Value
+}
+
+// Insert adds a row under a rowid that no row has now. The fields that it is not given are NULL, or have their missing values.
+func (t *Table) Insert(c *Change) error { return t.change(c, isWhole) }
+
+// Update gives a row other values in some fields.
+func (t *Table) Update(c *Change) error { return t.change(c, isFound) }
+
+// Delete takes a row away.
+func (t *Table) Delete(c *Change) error { return t.change(c, isFound|isDeleted) }
+
+// change appends the next version of a row.
+func (t *Table) change(c *Change, kind flags) error {
 	b := t.buffer
-	if b.failure != nil {
-		return b.failure
-	}
-	v, at := &b.previous.version, b.end()
-	last, changed, err := t.versionOf(rowid, at)
-	if changed {
-		_, err = b.previous.read(last.seq)
-	} else {
-		v.reset(t, rowid)
-		v.Replaces, v.Hash = found, hash
-	}
+	v, err := t.lastVersion(c.RowID, kind)
 	if err != nil {
 		return err
 	}
-	edit(v)
-	b.record = v.appendTo(b.record[:0])
-	if b.failure = b.log.Append(b.record); b.failure != nil {
-		return b.failure
+	v.Tag, v.Hash = c.Tag, c.Hash
+	for i, field := range c.Fields {
+		if err := t.assign(&v.cells[field], c.Values[i]); err != nil {
+			return err
+		}
 	}
-	t.written.to = b.end()
-	t.rows.add(entry{key: []types.Value{types.IntValue(rowid)}, seq: at, deleted: v.Deleted})
+	at := b.End()
+	b.record = v.appendTo(b.record[:0])
+	if err := b.log.Append(b.record); err != nil {
+		return err
+	}
+	t.noteWritten(span{at, b.End()})
+	t.last, t.replaces = max(t.last, c.RowID), t.replaces || v.Found() || !v.First()
+	t.rows.add(entry{rowid: c.RowID, seq: at, deleted: v.Deleted()})
 	return b.makeRoom()
 }
 
-// versionOf returns the entry of the last version that a row has got before a sequence number.
-func (t *Table) versionOf(rowid int64, end seq) (entry, bool, error) {
-	return t.rows.newest([]types.Value{types.IntValue(rowid)}, end)
-}
-
-// Rows gives take the last version of each row, in the order of the rowids. That is what COMMIT has to store. Each is valid for the call.
-func (v View) Rows(t *Table, take func(*Version) error) error {
-	r := v.buffer.newReader()
-	for from := (bound{}); ; {
-		e, more, err := t.rows.next(from, v.end)
-		if !more {
-			return err
-		}
-		version, err := r.read(e.seq)
-		if err == nil && (version.Replaces || !version.Deleted) {
-			err = take(version)
-		}
-		if from = (bound{key: e.key, beyond: true}); err != nil {
-			return err
-		}
+// lastVersion returns what a change of some kind keeps of a row.
+func (t *Table) lastVersion(rowid int64, kind flags) (*Version, error) {
+	b := t.buffer
+	v := &b.previous.version
+	last, changed, err := t.versionOf(rowid, b.End())
+	if !changed {
+		v.reset(t, rowid)
+		v.flags = kind | isFirst
+		return v, err
 	}
+	if _, err := b.previous.read(last.seq); err != nil {
+		return nil, err
+	}
+	b.garbage += int64(v.bytes)
+	v.flags = kind | v.flags&isWhole
+	for i := 0; kind != isFound && i < len(v.cells); i++ {
+		b.garbage += v.cells[i].long
+		v.cells[i] = cell{}
+	}
+	return v, nil
 }
 
-// catchUp gives the tree of an index the entries of all versions before a sequence number.
-func (t *tree) catchUp(end seq, under storage.Snapshot) error {
-	table := t.table
-	if end = min(end, table.written.to); t.index == nil || t.indexed >= end {
+func (t *Table) assign(c *cell, value types.Value) error {
+	b := t.buffer
+	b.garbage += c.long
+	*c = cell{given: true, value: value}
+	if len(value.Bytes) < longBytes {
 		return nil
 	}
-	columns := make([]storage.Column, len(t.index.Reads))
-	for i, field := range t.index.Reads {
-		columns[i] = storage.Column{Name: table.fields[field], Slot: field}
+	c.long, c.place, c.value.Bytes = int64(len(value.Bytes)), b.long.Size(), nil
+	t.bytes += c.long
+	return b.long.Append(value.Bytes)
+}
+
+// noteWritten adds a record to Table.written.
+func (t *Table) noteWritten(record span) {
+	const gapMax = 4 << 10
+	t.bytes += int64(record.to - record.from)
+	if n := len(t.written); n > 0 && record.from-t.written[n-1].to <= gapMax {
+		t.written[n-1].to = record.to
+	} else {
+		t.written = append(t.written, record)
 	}
-	fields, err := table.newFieldReader(under, columns)
-	if err != nil {
-		return err
+}
+
+// versionOf returns the entry of the last version that a row has got before a sequence number.
+func (t *Table) versionOf(rowid int64, end Seq) (entry, bool, error) {
+	t.buffer.steps++
+	if rowid > t.last {
+		return entry{}, false, nil
 	}
-	row := make([]types.Value, len(table.fields))
-	err = table.buffer.scan(span{t.indexed, end}, func(at seq, v *Version) error {
-		if t.indexed = at; v.Table != table || v.Deleted {
-			return nil
-		}
-		if err := cmp.Or(table.buffer.makeRoom(), fields.read(v, row)); err != nil {
+	return t.rows.newest(rowid, end)
+}
+
+// Changed tells whether the buffer has a version of a row. It takes nil.
+func (t *Table) Changed(rowid int64) (changed bool, err error) {
+	if t != nil {
+		_, changed, err = t.versionOf(rowid, t.buffer.End())
+	}
+	return changed, err
+}
+
+// ChangedTwice tells whether a row has more than one version that a view lacks.
+func (t *Table) ChangedTwice(rowid int64, since View) (bool, error) {
+	e, changed, err := t.versionOf(rowid, t.buffer.End())
+	if changed {
+		e, changed, err = t.versionOf(rowid, e.seq)
+	}
+	return changed && e.seq >= since.end, err
+}
+
+// Scan is Buffer.Scan for the versions of the table.
+func (t *Table) Scan(from, to Seq, take func(*Version) error) error {
+	r := versionReader{buffer: t.buffer, ahead: scanAhead / 8}
+	first := sort.Search(len(t.written), func(i int) bool { return t.written[i].to > from })
+	for _, part := range t.written[first:] {
+		err := r.scan(span{max(part.from, from), min(part.to, to)}, func(v *Version) error {
+			if v.Table != t {
+				return nil
+			}
+			return take(v)
+		})
+		if err != nil || part.to >= to {
 			return err
-		}
-		key, err := t.index.AppendKey(make([]types.Value, 0, len(t.stored.Keys)+1), row)
-		if len(key) > 0 && err == nil {
-			t.add(entry{key: append(own(key), types.IntValue(v.RowID)), seq: at})
-		}
-		return err
-	})
-	if err == nil {
-		t.indexed = end
-	}
-	return err
-}
-
-// own gives some values memory of their own.
-func own(values []types.Value) []types.Value {
-	for i := range values {
-		values[i] = values[i].Clone()
-	}
-	return values
-}
-
-// fieldReader reads some columns of versions, and takes those that are not given from the stored rows.
-type fieldReader struct {
-	table   *Table
-	under   storage.Snapshot
-	columns []storage.Column
-	// fields has the field of each column, or rowIDField.
-	fields []int
-	// rows and stored are nil until a stored row is needed.
-	rows   storage.Cursor
-	stored storage.Reader
-}
-
-const rowIDField = -1
-
-// errRowGone tells that the transaction has lost the lock of a row.
-var errRowGone = pgerr.New(pgerr.SerializationFailure, "could not serialize access due to concurrent delete").
-	WithHint("The transaction might succeed if retried.")
-
-func (t *Table) newFieldReader(under storage.Snapshot, columns []storage.Column) (*fieldReader, error) {
-	r := &fieldReader{table: t, under: under, columns: columns, fields: make([]int, len(columns))}
-	for i, c := range columns {
-		if r.fields[i] = slices.Index(t.fields, c.Name); r.fields[i] == rowIDField && c.Name != storage.RowID {
-			return nil, fmt.Errorf("table %s has no field %s", t.rows.stored.Name, c.Name)
-		}
-	}
-	return r, nil
-}
-
-func (r *fieldReader) read(v *Version, slots []types.Value) error {
-	if slices.ContainsFunc(r.fields, func(field int) bool { return field != rowIDField && !v.Given[field] }) {
-		if err := r.readStored(v.RowID, slots); err != nil {
-			return err
-		}
-	}
-	for i, field := range r.fields {
-		if field == rowIDField {
-			slots[r.columns[i].Slot] = types.IntValue(v.RowID)
-		} else if v.Given[field] {
-			slots[r.columns[i].Slot] = v.Fields[field]
 		}
 	}
 	return nil
 }
 
-func (r *fieldReader) readStored(rowid int64, slots []types.Value) (err error) {
-	if r.stored == nil {
-		if r.rows, err = r.under.Open(r.table.rows.stored, storage.Fetching); err != nil {
+// Rows gives take the last version of each changed row, in the order of the rowids. Each is valid for the call.
+func (v View) Rows(t *Table, take func(*Version) error) error {
+	r, rows := versionReader{buffer: v.buffer}, iterator{tree: &t.rows, end: v.end}
+	err := rows.seek(bound{})
+	for ; err == nil && rows.valid; err = rows.step() {
+		version, err := r.read(rows.entry.seq)
+		if err != nil {
 			return err
 		}
-		if r.stored, err = r.rows.Select(r.columns); err != nil {
+		if err := take(version); err != nil {
 			return err
 		}
 	}
-	if found, err := r.rows.Seek([]types.Value{types.IntValue(rowid)}, false, false); !found || r.rows.RowID() != rowid {
-		return cmp.Or(err, error(errRowGone))
-	}
-	return r.stored.Read(slots)
+	return err
 }

@@ -2,7 +2,7 @@
 // working with them. Its tables have orphans under NOT VALID and deferred foreign keys, rows that were loaded
 // under session_replication_role or with triggers disabled, and indexes over functions that are not as immutable as
 // they say. Two clients on different nodes change rows and the schema in the same blocks, with savepoints and prepared
-// transactions, small ones and ones that are larger than the workspace's memory.
+// transactions, small ones and ones that are larger than the write buffer's memory.
 //
 // Statements may fail as they like. What must hold is that
 //

@@ -2,6 +2,7 @@ package expr
 
 import (
 	"fmt"
+	"slices"
 
 	"polyreme/pgsql/types"
 )
@@ -227,6 +228,15 @@ func (c *Compiler) call(x *Expr) Eval {
 
 func (c *Compiler) lookup(x *Expr) Eval {
 	arguments, sql := c.arguments(x), x.Name
+	if function := catalogFunctions[x.Name]; function != nil {
+		return func(f *Frame) *types.Value {
+			args := arguments(f)
+			if slices.ContainsFunc(args, types.Value.IsNull) {
+				return &types.Value{}
+			}
+			return new(function(f, args).Clone())
+		}
+	}
 	return func(f *Frame) *types.Value {
 		v, err := f.Env.Compute(sql, arguments(f))
 		Check(err)

@@ -17,7 +17,7 @@ const (
 	Column                 // Slot
 	Call                   // Routine over Args
 	Native                 // one of SQLite's operators and functions (natives) over Args, by Name
-	Lookup                 // the query Name, which SQLite runs with Args as its parameters
+	Lookup                 // the function Name that ReadsCatalogs, or else a query without tables, which SQLite runs with Args as its parameters
 	Compare                // Args[0] Op Args[1], in Order
 	RowCompare             // the first of the comparisons Args whose operands differ, or else the last
 	In                     // whether Args[0] equals one of the other Args, in Order

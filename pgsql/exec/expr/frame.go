@@ -18,6 +18,8 @@ type Frame struct {
 	Params []types.Value
 	Env    *builtin.Env
 	Meter  *types.Meter
+	// Catalogs serves the functions that read rows of the system catalogs.
+	Catalogs Catalogs
 	// Subquery runs the sub-query with a number (Query.Number).
 	Subquery func(number int) *types.Value
 	// Scratch is memory for Order.Hash.

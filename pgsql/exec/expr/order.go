@@ -165,3 +165,6 @@ func (o *Order) Prefix(v *types.Value) uint64 {
 	}
 	return 0
 }
+
+// OrderBy returns the order of a function that compares texts, or with nil that of their bytes. It knows nothing of their type.
+func OrderBy(compare func(a, b []byte) int) Order { return Order{compare: compare} }

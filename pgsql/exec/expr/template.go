@@ -13,8 +13,8 @@ import (
 // Templates
 //
 // pgsql/builtin defines each function by a template in SQLite's SQL, because checks and the keys of indexes are computed
-// by SQLite. Most templates are a call of a Go function or a comparison. Those become nodes here. The few others, such as
-// obj_description with its query of a catalog, become a Lookup. No immutable function does, since the table writer has no SQLite to ask.
+// by SQLite. Most templates are a call of a Go function or a comparison. Those become nodes here. The few others
+// become a Lookup, and so do the functions that read a catalog (catalogs.go). No immutable function does, since the table writer has no SQLite to ask.
 
 // Template is a template of pgsql/builtin with its arguments.
 type Template struct {

@@ -10,6 +10,8 @@ import "polyreme/pgsql/types"
 type Snapshot interface {
 	// Open returns a cursor that has no position yet.
 	Open(tree *Tree, use Use) (Cursor, error)
+	// Has tells whether a tree can be opened. An index that is newer than the state cannot.
+	Has(tree *Tree) bool
 	// Pages returns how many pages the query has found in the cache so far, and how many it has read from the file.
 	Pages() (hits, reads int64)
 }
@@ -21,6 +23,10 @@ type Tree struct {
 	Keys []Key
 	// Partial tells that the index has a predicate.
 	Partial bool
+	// Inverted tells that the index has postings or codes, and no entry for each row.
+	Inverted bool
+	// Table is the name of the table of an index.
+	Table string
 }
 
 // Key says how an index orders one of its keys.
@@ -59,6 +65,9 @@ type Cursor interface {
 	// Seek moves to the first entry that is not before the key, or with backward to the last one that is not after it. With
 	// beyond, entries that equal the key are passed over. It reports whether there is such an entry.
 	Seek(key []types.Value, beyond, backward bool) (bool, error)
+	// Until says that the next Seek, and the steps after it, want no entry that has passed a key. The cursor may then report that there
+	// is none. The key must not change meanwhile.
+	Until(key []types.Value)
 	// Step moves to the next entry, or with backward to the previous one, and reports whether there is one.
 	Step(backward bool) (bool, error)
 	// Compare tells whether the entry is before (negative) or after (positive) a key in the order of the tree.
@@ -74,6 +83,15 @@ type Cursor interface {
 	RowIDAhead(pages int) int64
 	// Select returns a reader of some columns. An index has the columns that are its keys, and the rowid.
 	Select(columns []Column) (Reader, error)
+}
+
+// Pending is the cursor of an inverted index that lacks the changes of a transaction. It reads the stored postings.
+type Pending interface {
+	Cursor
+	// Terms returns cursors that together have an entry for each term of each changed row. The last one has the newest changes.
+	Terms() []Cursor
+	// Hides tells whether the stored postings of a row do not count.
+	Hides(rowid int64) (bool, error)
 }
 
 // RowID is the name by which every tree has its rowid as a column.

@@ -63,8 +63,9 @@ func (p Planner) AlterOwner(s *ast.AlterOwnerStmt) *ddl.Change {
 	case ast.ObjectTablespace:
 		p.giveTablespace(p.tablespace(s.Names[0]), p.names.RoleOf(s.NewOwner).OID)
 	case ast.ObjectLargeObject:
-		p.become(p.names.RoleOf(s.NewOwner).OID)
-		p.giveLargeObjects(p.largeObject(s.Names[0]), p.names.RoleOf(s.NewOwner).OID)
+		to := p.names.RoleOf(s.NewOwner).OID
+		p.become(to)
+		p.changeLargeObject(s.Names[0], 0, func(o *ddl.LargeObject, _ uint32) { giveLargeObject(o, to) })
 	default:
 		return p.ddl.AlterOwner(s)
 	}

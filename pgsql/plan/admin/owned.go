@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"fmt"
 	"slices"
 
 	"polyreme/pgsql/auth/acl"
@@ -62,7 +61,10 @@ func (p Planner) ReassignOwned(s *ast.ReassignOwnedStmt) *ddl.Change {
 		p.deny("permission denied to reassign objects")
 	}
 	for _, role := range p.owners(s.Roles, "reassign", "ownership of objects") {
-		p.giveLargeObjects(fmt.Sprint("lomowner = ", role), to)
+		p.changeLargeObjectsOf(role, func(o *ddl.LargeObject) error {
+			giveLargeObject(o, to)
+			return nil
+		})
 		for _, h := range p.names.Catalog.Holdings(role) {
 			switch {
 			case !h.Owns:

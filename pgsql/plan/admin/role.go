@@ -246,7 +246,7 @@ func (p Planner) checkUnused(r *catalog.Role) {
 	if lines := Dependents(p.names.Catalog, p.names.Options.SearchPath, r.OID); lines != nil {
 		p.fail(-1, ErrInUse(r, lines...))
 	}
-	p.ddl.AddSQL(ddl.RaiseIf(ErrInUse(r, "owner of large objects"), "", fmt.Sprint("SELECT 1 FROM ", largeObjects, " WHERE lomowner = ", r.OID)))
+	p.changeLargeObjectsOf(r.OID, func(*ddl.LargeObject) error { return ErrInUse(r, "owner of large objects") })
 }
 
 // ErrInUse refuses to drop a role.

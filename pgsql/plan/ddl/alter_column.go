@@ -53,41 +53,30 @@ func (t *alteration) addColumn(c *ast.AlterTableCmd) {
 // fillColumn implements inherit.Table.
 func (t *alteration) fillColumn(column *catalog.Column) {
 	if column.IsVirtual() {
-		t.source[column.Num] = "NULL"
 		t.recheckVirtual(column)
 		return
 	}
-	value, notNull, domain := t.defaultSQL(column), column.NotNull, column.Domain
+	x, notNull, domain := t.useDefault(column), column.NotNull, column.Domain
 	column.NotNull, column.Domain = false, 0
 	t.define()
-	t.source[column.Num] = value
-	x := t.values[column.Num].x
-	once := value != "NULL" && column.Generated == 0 && !tree.IsVolatile(x) // all rows get the same
-	if of := t.Edit.Domain(domain); column.Generated != 0 || tree.IsVolatile(x) || of.NotNull() || of.Checks() != nil {
+	once := column.Generated == 0 && !tree.IsVolatile(x) // all rows get the same
+	if of := t.Edit.Domain(domain); !once || of.NotNull() || of.Checks() != nil {
 		t.rewrites |= rewritesDefault
 	}
-	if value != "NULL" {
-		fill := emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + column.Physical + " = " + value, Verb: emit.VerbFirst, Builds: t.r.Physical}
-		if once {
-			fill, t.filled = fillOp(t.r, column, value), append(t.filled, column.Num)
-		}
-		column.Missing, t.native = t.missingText(column, x), append(t.native, fill)
+	if t.again = t.again || !once; once {
+		t.filled = append(t.filled, column.Num)
+	}
+	if !t.staysNull(column.Num) {
+		column.Missing, t.native = t.missingText(column, x), append(t.native, fillOp(t.r, column))
 	}
 	t.addedDomain(column, domain)
-	switch {
-	case !notNull:
-	case once:
-		t.requireValues(column, "(SELECT "+column.Physical+" FROM "+t.r.Physical+" LIMIT 1)")
-	default:
-		t.setNotNull(column)
-		if value == "NULL" {
-			t.checks = append(t.checks, emit.Op{SQL: RaiseIf(t.nullsError(column), "", "SELECT 1 FROM "+t.old.Physical)})
-		}
+	if notNull {
+		t.requireValues(column)
 	}
 }
 
-// defaultSQL is the value that rows which are there get in a new column.
-func (t *alteration) defaultSQL(c *catalog.Column) string {
+// useDefault has the rows that are there get the default of a column, and returns that.
+func (t *alteration) useDefault(c *catalog.Column) tree.Expr {
 	text := t.names.Catalog.DefaultOf(c)
 	if c.Identity != 0 {
 		text = catalog.NextvalDefault(t.Edit.IdentitySequence(t.r, c))
@@ -95,7 +84,7 @@ func (t *alteration) defaultSQL(c *catalog.Column) string {
 	s := t.analyzer.RelationScope(t.r)
 	if text == "" {
 		t.values[c.Num] = rowValue{s.Items[0].Entry, &tree.Const{Base: tree.Typed(c.Type, c.Typmod, -1)}}
-		return "NULL"
+		return t.values[c.Num].x
 	}
 	x := t.analyzer.CatalogExpr(s, text)
 	y, ok := t.analyzer.CoerceTo(x, c.Type, c.Typmod, typeconv.Assignment, -1)
@@ -103,7 +92,7 @@ func (t *alteration) defaultSQL(c *catalog.Column) string {
 		t.failf(-1, pgerr.DatatypeMismatch, "default for column \"%s\" cannot be cast automatically to type %s", c.Name, t.names.TypeText(c.Type))
 	}
 	t.values[c.Num] = rowValue{s.Items[0].Entry, y}
-	return t.bareSQL(s.Items[0].Entry, y, emit.InColumn)
+	return y
 }
 
 func (t *alteration) nullsError(c *catalog.Column) *pgerr.Error {
@@ -115,20 +104,20 @@ func (t *alteration) nullsError(c *catalog.Column) *pgerr.Error {
 // setNotNull is SET NOT NULL.
 func (t *alteration) setNotNull(c *catalog.Column) {
 	if !c.NotNull {
-		t.requireValues(c, t.r.Physical)
+		t.requireValues(c)
 	}
 }
 
-// requireValues makes a column NOT NULL, after a look at some rows.
-func (t *alteration) requireValues(c *catalog.Column, rows string) {
-	c.NotNull = true
-	value := c.Physical
-	if c.IsVirtual() {
-		v := t.storedValue(t.r, catalog.QuoteIdent(c.Name))
-		value = t.bareSQL(v.over, v.x, emit.InColumn)
-	}
-	t.raise([]int16{c.Num}, t.nullsError(c), "", "SELECT 1 FROM "+rows+" WHERE "+value+" IS NULL")
+// requireValues makes a column NOT NULL, which the rows have to meet.
+func (t *alteration) requireValues(c *catalog.Column) {
+	c.NotNull, t.tests = true, append(t.tests, t.notNullTest(c))
 	t.define()
+}
+
+func (t *alteration) notNullTest(c *catalog.Column) rowTest {
+	v := t.storedValue(t.r, catalog.QuoteIdent(c.Name))
+	v.x = &tree.NullTest{Base: tree.TypedBool(-1), X: v.x, Not: true}
+	return rowTest{rowValue: v, violation: t.nullsError(c), lasts: t.validates, uniform: slices.Contains(t.filled, c.Num)}
 }
 
 // dropNotNull is DROP NOT NULL.
@@ -190,11 +179,14 @@ func (t *alteration) setExpression(cmd *ast.AlterTableCmd) {
 		at := slices.IndexFunc(r.Columns, func(c *catalog.Column) bool { return t.names.Catalog.Within(t.r.OID, c.Type) })
 		t.fail(-1, errRowsStored(t.r, r.Name, r.Columns[at].Name))
 	}
-	if slices.ContainsFunc(t.r.Columns, func(other *catalog.Column) bool { return t.source[other.Num] != "" && t.textUses(c.Default, other.Num) }) {
+	if slices.ContainsFunc(t.r.Columns, func(other *catalog.Column) bool {
+		return t.values[other.Num].x != nil && t.textUses(c.Default, other.Num)
+	}) {
 		t.fail(-1, pgerr.Unsupported("SET EXPRESSION over a column that the same statement adds or changes is not supported").
 			WithHint("Set the expression in a statement of its own."))
 	}
-	t.source[c.Num], t.rewrites, t.again = t.defaultSQL(c), t.rewrites|rewritesDefault, true
+	t.useDefault(c)
+	t.rewrites, t.again = t.rewrites|rewritesDefault, true
 	t.rekey(c)
 }
 
@@ -433,7 +425,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 		t.fail(-1, pgerr.New(pgerr.DatatypeMismatch, "%s cannot be cast automatically to type %s", what, t.names.TypeText(oid)).WithHint("%s", hint))
 	}
 	value := t.bareSQL(s.Items[0].Entry, y, emit.InColumn)
-	t.source[c.Num], t.values[c.Num] = value, rowValue{s.Items[0].Entry, y}
+	t.values[c.Num] = rowValue{s.Items[0].Entry, y}
 	keeps := value == c.Physical || t.keepsValues(y, c.Num)
 	if !t.keepsValues(y, c.Num) || types.ByOID(oid).Len != types.ByOID(c.Type).Len {
 		t.rewrites |= rewritesColumn
@@ -444,17 +436,8 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	if !keeps || types.StrictDecl(oid) != types.StrictDecl(c.Type) || typeconv.Category(oid) != typeconv.Category(c.Type) {
 		t.rekey(c)
 	}
-	switch {
-	case types.StrictDecl(oid) != types.StrictDecl(c.Type), oid != c.Type && t.inTexts(c.Num):
-		t.again = true // what is declared over the column means something else now
-	case keeps:
-	case domain != c.Domain, c.Physical == t.old.RowID, slices.ContainsFunc(t.r.Indexes, (*catalog.Index).Asserted):
-		t.again = true
-	case slices.ContainsFunc(t.r.Constraints, func(k *catalog.Constraint) bool { return !k.Validated && slices.Contains(k.Columns, c.Num) }):
-		t.again = true // an UPDATE would apply the constraint to the rows that it leaves unchecked
-	default:
-		t.update = append(t.update, c.Physical+" = "+value)
-	}
+	// What is declared over the column means something else with another type.
+	t.again = t.again || !keeps || types.StrictDecl(oid) != types.StrictDecl(c.Type) || oid != c.Type && t.inTexts(c.Num)
 	if c.Default != "" {
 		d := t.analyzer.CatalogExpr(t.analyzer.RelationScope(t.r), c.Default)
 		what := "default"

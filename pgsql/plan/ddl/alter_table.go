@@ -54,7 +54,7 @@ func (d *Planner) alter(oid uint32) *alteration {
 		at = len(d.altered)
 		d.altered = append(d.altered, &alteration{
 			Planner: d, old: d.names.Catalog.RelationByOID(oid), r: d.Edit.Relation(oid),
-			source: map[int16]string{}, values: map[int16]rowValue{}, hidden: map[string]string{},
+			values: map[int16]rowValue{},
 		})
 	}
 	return d.altered[at]
@@ -65,20 +65,16 @@ type alteration struct {
 	*Planner
 	old    *catalog.Relation // as it was
 	r      *catalog.Relation // as it will be
-	checks []emit.Op         // raise PostgreSQL's errors about rows that are there
-	later  []string          // checks that can only be asked of the table as it will be
+	tests  []rowTest         // that its actions ask of the rows
 	native []emit.Op         // the statements that change the stored table in place
-	update []string          // assignments to columns whose type changed in place
-	source map[int16]string  // rebuild: what a column's values are made from, over the old table
 	again  bool              // a rebuild is needed
 	quiet  bool              // what CASCADE drops is told by another
 	only   bool              // the statement names it with ONLY
 
-	values    map[int16]rowValue // the expressions of source
-	hidden    map[string]string  // rebuild: the same as source for the hidden columns that get new values
+	values    map[int16]rowValue // what the columns with new values are made of
+	reshaped  []int16            // columns whose composite values only get other fields
 	retyped   []int16            // columns that ALTER COLUMN TYPE names
 	filled    []int16            // new columns in which all rows get one value
-	enforced  []uint32           // checks that the client's node has to test
 	validates bool               // the constraint at hand has been in force for new rows
 	rewrites  int                // TableRewrite.Reason
 	reindexes bool               // all hidden columns get new values
@@ -324,11 +320,9 @@ func (t *alteration) enforce(k *catalog.Constraint) {
 	switch {
 	case !k.Validated:
 	case k.Kind == catalog.ForeignKey:
-		t.raiseDangling(k)
-	case OnClient(t.analyzer, t.r, k.Expr):
-		t.enforced = append(t.enforced, k.OID)
+		t.checkKey(k)
 	default:
-		t.raise(k.Columns, ErrCheckViolated(t.r, k), "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.physicalCondition(t.r, k.Expr))
+		t.require(k.Expr, ErrCheckViolated(t.r, k))
 	}
 	t.define()
 }
@@ -342,8 +336,8 @@ func ErrCheckViolated(r *catalog.Relation, k *catalog.Constraint) *pgerr.Error {
 
 // confine implements Table.
 func (t *alteration) confine(message string) {
-	if within := t.partitionSQL(t.r); within != "" && message != "" {
-		t.raise(nil, t.violation(pgerr.CheckViolation, message, t.r.Name), "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+within)
+	if within := t.Edit.PartitionConstraint(t.r); within != "" && message != "" && t.r.Key == nil {
+		t.require(within, t.violation(pgerr.CheckViolation, message, t.r.Name))
 	}
 	t.define()
 }
@@ -364,19 +358,9 @@ func (t *alteration) violation(code, format string, args ...any) *pgerr.Error {
 	return e
 }
 
-// raise adds a check of the rows that are there: of the table as it is, where it can be
-// asked of that, or else once the columns are as they will be. detail is that of RaiseIf.
-func (t *alteration) raise(columns []int16, e *pgerr.Error, detail, query string) {
-	check := emit.Op{SQL: RaiseIf(e, detail, query), Checks: t.r.Physical, Lasts: t.validates}
-	for _, num := range columns {
-		old := t.old.ColumnByNum(num)
-		if old == nil || old.Dropped || old.IsVirtual() || t.values[num].x != nil {
-			t.later = append(t.later, check.SQL)
-			t.native = append(t.native, check)
-			return
-		}
-	}
-	t.checks = append(t.checks, check)
+// require has the rows meet a condition, once their columns are as they will be.
+func (t *alteration) require(condition string, violation *pgerr.Error) {
+	t.tests = append(t.tests, rowTest{rowValue: t.storedValue(t.r, condition), violation: violation, lasts: t.validates})
 }
 
 func (t *alteration) addedKey(k *catalog.Constraint, def *ast.Constraint) {
@@ -402,45 +386,20 @@ func (t *alteration) build(i *catalog.Index) {
 	}
 	if i.Primary && t.r.RowID != t.old.RowID && i.Physical == "" {
 		t.again = true
-		t.raiseDuplicates(i)
 	} else if old := t.old.IndexByOID(i.OID); i.Physical != "" && (old == nil || old.Unbuilt) && !i.Computed { // that has the table rebuilt
-		t.native = slices.Concat(t.native, t.checkKeyGrowth(i), t.indexOps(t.r, i))
+		t.native = append(t.native, t.indexOps(t.r, i)...)
 	}
 }
 
-// raiseDuplicates checks a key of one column that becomes the rowid.
-func (t *alteration) raiseDuplicates(i *catalog.Index) {
-	num := i.Columns[0].Num
-	if old := t.old.ColumnByNum(num); old != nil && !old.Dropped {
-		e := t.violation(pgerr.UniqueViolation, "could not create unique index \"%s\"", i.Name)
-		e.Constraint = i.Name
-		t.raise([]int16{num}, e, keyDetail([]*catalog.Column{old}, "is duplicated."),
-			"SELECT "+old.Physical+" FROM "+t.old.Physical+" GROUP BY 1 HAVING count(*) > 1 ORDER BY 1")
+// checkKey checks the rows against a foreign key.
+func (t *alteration) checkKey(k *catalog.Constraint) {
+	if !slices.ContainsFunc(k.Columns, func(num int16) bool { return !t.staysNull(num) }) {
+		return
 	}
-}
-
-// raiseDangling checks the rows against a new foreign key.
-func (t *alteration) raiseDangling(k *catalog.Constraint) {
-	if !slices.ContainsFunc(k.Columns, func(num int16) bool { return t.source[num] != "NULL" }) {
-		return // its columns are new, and NULL in all rows
-	}
-	ref, asked := t.Edit.Peek(k.RefRelation), k.Columns
-	if ref.OID == t.r.OID {
-		asked = slices.Concat(k.Columns, k.RefColumns)
-	}
-	columns, values := keyOf(t.r, k.Columns)
 	e := t.violation(pgerr.ForeignKeyViolation, "insert or update on table \"%s\" violates foreign key constraint \"%s\"", t.r.Name, k.Name)
 	e.Constraint = k.Name
-	parents := append([]*catalog.Relation{ref}, catalog.Attached(t.Edit.Family(ref)[1:])...)
-	present := emit.HasKey(parents, k.RefColumns, values, t.names.Catalog.KeyMatchOf(k, ref))
-	if k.Period {
-		present = emit.Covered(catalog.ForeignKeyRef{Relation: t.r, Constraint: k}, parents)
-	}
-	t.raise(asked, e, keyDetail(columns, "is not present in table \""+ref.Name+"\"."), "SELECT * FROM "+t.old.Physical+" AS t WHERE "+
-		strings.Join(values, " IS NOT NULL AND ")+" IS NOT NULL AND NOT "+present)
-	if mixed := mixesNulls(t.r, k); mixed != "" {
-		t.raise(k.Columns, e.WithDetail(MixedNulls), "", "SELECT 1 FROM "+t.r.Physical+" WHERE "+mixed)
-	}
+	says := "is not present in table \"" + t.Edit.Peek(k.RefRelation).Name + "\"."
+	t.work.Keys = append(t.work.Keys, KeyCheck{Constraint: k.OID, Violation: e, Says: says})
 }
 
 // dropConstraint is DROP CONSTRAINT.

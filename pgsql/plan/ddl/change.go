@@ -18,21 +18,27 @@ type Change struct {
 	Ops       []emit.Op
 	Changed   []uint32 // relations and schemas
 	Rewrites  []catalog.Rewrite
-	Refiled   []uint32      // tables that PostgreSQL would rewrite
-	Restarts  []uint32      // sequences that it gives a position
-	OnCommit  *OnCommit     // of a temporary table that is created
-	Temporary bool          // nothing but temporary relations changes
-	Fill      *Fill         // puts the rows of a query into a table, after Ops; or nil
-	Counts    bool          // the client is told how many
-	Scans     []Scan        // give the rows of the operations that store some
-	Role      uint32        // that the functions of Fill run as, 0 for the client's
-	Edit      *catalog.Edit // that has made Catalog, or nil
+	Refiled   []uint32                  // tables that PostgreSQL would rewrite
+	Restarts  []catalog.SequenceRestart // the positions that it gives sequences
+	OnCommit  *OnCommit                 // of a temporary table that is created
+	Temporary bool                      // nothing but temporary relations changes
+	Fill      *Fill                     // puts the rows of a query into a table, after Ops; or nil
+	Counts    bool                      // the client is told how many
+	Work      Work
+	Role      uint32 // that the functions of Fill run as, 0 for the client's
 
-	Placement     catalog.Placement
-	LocalRestarts []catalog.SequenceRestart // the states that it gives local sequences
-	Restriction   Restriction
+	Placement   catalog.Placement
+	Restriction Restriction
 
 	planner *Planner // that has edited the catalog, or nil
+}
+
+// Edit returns the edit that has made Catalog, or nil.
+func (c *Change) Edit() *catalog.Edit {
+	if c.planner == nil {
+		return nil
+	}
+	return c.planner.Edit
 }
 
 // Finish ends the change, and that of each table.
@@ -49,24 +55,19 @@ func (d *Planner) Finish() *Change {
 	if x := d.scripted(); x != nil {
 		d.Edit.AdoptNew(x.OID)
 	}
-	c := &Change{planner: d, Catalog: d.Edit.Catalog(), OnCommit: d.onCommit, Edit: d.Edit, Scans: d.scans}
+	c := &Change{planner: d, Catalog: d.Edit.Catalog(), OnCommit: d.onCommit, Work: d.work, Restarts: d.Edit.Restarts()}
 	d.checkNames(c.Catalog, d.Edit.Changed())
 	if c.Placement, c.Catalog = d.Edit.Place(d.names.Temporary, d.namesLocal()); c.Placement == catalog.InSession {
-		c.LocalRestarts = d.Edit.Restarts()
 		if l := d.names.Catalog.Local(); !d.follows && len(l.Needs()) > 0 { // All local views count as made for this catalog afterwards.
 			d.names.CheckLocalViews(l.Relations())
 		}
 	} else {
-		// The catalog's rows first: the default of a new column may draw from a
-		// sequence that is made here.
 		c.Ops = d.catalogOps()
 		if c.Rewrites = d.Edit.Rewrites(); d.restricted != nil {
 			d.Restrict(d.restricted, d.Edit.DroppedNeeds()...)
 		}
 		c.Restriction = d.restriction
-		for _, r := range d.Edit.Restarts() {
-			c.Restarts = append(c.Restarts, r.Sequence)
-		}
+
 	}
 	c.Ops = append(c.Ops, d.ops...)
 	c.Changed, c.Refiled = d.Edit.Changed(), d.refiled
@@ -77,7 +78,8 @@ func (d *Planner) Finish() *Change {
 // catalogOps ends the edit, and returns the operations that write its rows.
 func (d *Planner) catalogOps() (ops []emit.Op) {
 	for _, op := range d.Edit.Operations() {
-		ops = append(ops, emit.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets, OfEdit: true})
+		ops = append(ops, opOf(op))
+		ops[len(ops)-1].OfEdit = true
 	}
 	return ops
 }

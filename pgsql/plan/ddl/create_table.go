@@ -503,7 +503,7 @@ func (t *newTable) copyIndexes() {
 // create emits the physical table and its indexes.
 func (t *newTable) create() {
 	t.r.SettleRowID()
-	t.AddSQL(t.tableSQL(t.r, t.r.Physical))
+	t.createStored(t.r)
 	t.createIndexes(t.r)
 }
 

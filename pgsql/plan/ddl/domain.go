@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -210,12 +209,7 @@ func (d *Planner) checkUsers(t *catalog.Type, code, message, condition string, i
 			}
 			e := pgerr.New(code, message, c.Name, r.Name)
 			e.Schema, e.Table, e.Column = r.SchemaName, r.Name, c.Name
-			if value := of.Value(c.Physical); OnClient(d.analyzer, value, condition) {
-				d.testRows(r, rowTest{d.storedValue(value, condition), e})
-			} else {
-				check := RaiseIf(e, "", "SELECT 1 FROM "+r.Physical+" WHERE NOT "+d.physicalCondition(value, condition))
-				d.add(emit.Op{SQL: check, Checks: r.Physical, Lasts: inForce})
-			}
+			d.testRows(r, r.Physical, rowTest{rowValue: d.storedValue(of.Value(c.Physical), condition), violation: e, lasts: inForce})
 		}
 	}
 }
@@ -260,22 +254,10 @@ func (d *Planner) renameDomainCheck(s *ast.RenameStmt) *Change {
 	return nil
 }
 
-// addedDomain gives a column its domain, which its values must fit.
+// addedDomain gives a column its domain. testsOfValues has its values fit that.
 func (t *alteration) addedDomain(c *catalog.Column, domain types.OID) {
-	if c.Domain == domain {
-		return
+	if c.Domain != domain {
+		c.Domain = domain
+		t.define()
 	}
-	if c.Domain = domain; domain != 0 {
-		value, tests := t.analyzer.DomainTests(t.names.Catalog.Domain(domain), c.Physical)
-		for _, test := range tests {
-			if needsSession(t.names.Catalog, test.Condition) {
-				continue // the scan has it
-			}
-			sql, _ := emit.Bare(&t.names.Common, value, test.Condition, emit.InCondition)
-			check := RaiseIf(test.Error, "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+sql)
-			t.later = append(t.later, check) // of the values that it will have
-			t.native = append(t.native, emit.Op{SQL: check, Checks: t.r.Physical})
-		}
-	}
-	t.define()
 }

@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/lookup"
@@ -15,8 +16,8 @@ import (
 )
 
 // This file makes the queries for rows that must not be in a table together: by an EXCLUDE
-// constraint, or by a deferrable key, which is one with = for each column. SQLite has neither, and
-// so such a query follows each write, into the log as well (docs/decisions/0038).
+// constraint, or by a deferrable key, which is one with = for each column. The table writer decides them.
+// Apply knows neither, and so such a query follows each write into the log, in case a fault has taken the locks.
 // https://www.postgresql.org/docs/15/sql-createtable.html#SQL-CREATETABLE-EXCLUDE
 
 // Exclusion is such a constraint, known by its index.
@@ -89,25 +90,16 @@ func (r ExclusionRow) Given(from *NewRow) ExclusionRow {
 	return given
 }
 
-// Pair is the query for the keys of two rows that conflict. With a new row the first has its key, and
-// the rowids of both follow the keys.
+// Pair is the query that has a row where a row with the key of a new one conflicts with another.
 func (c Exclusion) Pair(of *NewRow) *tree.Query {
 	q, rows := c.query(2)
 	first, second := rows[0], rows[1]
-	known := first
-	if of != nil {
-		known = first.Given(of)
-		q.Where = tree.Compare(tree.Presence(first.entry, -1), "=", c.anyLike(known))
-	}
+	known := first.Given(of)
+	q.Where = tree.Compare(tree.Presence(first.entry, -1), "=", c.anyLike(known))
 	q.Where = tree.Both(q.Where, c.Conflict(second, known))
 	q.Where = tree.Both(q.Where, c.neighbours(second, known))
 	q.Where = tree.Both(q.Where, tree.Compare(tree.Presence(first.entry, -1), "<>", tree.Presence(second.entry, -1)))
-	for _, key := range slices.Concat(first.keys, second.keys) {
-		q.Targets = append(q.Targets, tree.Target{X: key})
-	}
-	if of != nil {
-		q.Targets = append(q.Targets, tree.Target{X: tree.Presence(first.entry, -1)}, tree.Target{X: tree.Presence(second.entry, -1)})
-	}
+	q.Targets = []tree.Target{{X: tree.NewInt(1, types.Int4OID)}}
 	return q
 }
 
@@ -118,9 +110,9 @@ func (c Exclusion) Key(of *NewRow) *tree.Query {
 	return selecting(given.keys, given.indexed)
 }
 
-// Conflicts is the query that has a row where two keys conflict whose columns with = are equal. It is nil where
+// Conflicts is the condition under which two keys conflict whose columns with = are equal. It is nil where
 // there are no other columns. value gives the columns of both keys, which are numbered through.
-func (c Exclusion) Conflicts(value func(n int, of types.OID) tree.Expr) *tree.Query {
+func (c Exclusion) Conflicts(value func(n int, of types.OID) tree.Expr) tree.Expr {
 	_, rows := c.query(1)
 	var all tree.Expr
 	for i, key := range rows[0].keys {
@@ -128,10 +120,7 @@ func (c Exclusion) Conflicts(value func(n int, of types.OID) tree.Expr) *tree.Qu
 			all = tree.Both(all, c.compare(i, value(i, key.Type()), value(len(rows[0].keys)+i, key.Type())))
 		}
 	}
-	if all == nil {
-		return nil
-	}
-	return selecting([]tree.Expr{tree.NewInt(1, types.Int4OID)}, all)
+	return all
 }
 
 // selecting is a query without FROM.
@@ -200,20 +189,12 @@ func (c Exclusion) same(i int, x, y tree.Expr) tree.Expr {
 	return tree.CompareIn(order, x, op, y)
 }
 
-// indexServes tells whether the index finds the rows that conflict with one: all its operators are =, but
-// for one && of ranges.
-func indexServes(index *catalog.Index) bool {
-	others := slices.DeleteFunc(index.StoredOrder(), func(i int) bool { return index.OperatorName(i) == "=" })
-	return len(others) == 0 ||
-		len(others) == 1 && index.OperatorName(others[0]) == "&&" && builtin.OperatorByOID(index.Excludes[others[0]]).Left == types.AnyrangeOID
-}
-
 // neighbours has a B-tree serve ranges that must not overlap: where any two do, so do two that
 // follow each other in it, and one of them is new. It is nil for other constraints.
 func (c Exclusion) neighbours(row, of ExclusionRow) tree.Expr {
 	order := c.index.StoredOrder()
 	last, equal := order[len(order)-1], order[:len(order)-1]
-	if c.index.OperatorName(last) == "=" || !indexServes(c.index) {
+	if !descriptor.ByNeighbours(c.index) {
 		return nil
 	}
 	own := of.keys[last]

@@ -42,7 +42,7 @@ func (t *alteration) rekey(c *catalog.Column) {
 	for _, ref := range t.names.Catalog.ReferringTo(t.old) {
 		named := t.names.Catalog.RelationByOID(ref.Constraint.RefRelation)
 		if slices.ContainsFunc(ref.Constraint.RefColumns, func(num int16) bool { return named.ColumnByNum(num).Name == c.Name }) {
-			t.rekeyed, t.again = append(t.rekeyed, ref), true // an UPDATE would run its action
+			t.rekeyed, t.again = append(t.rekeyed, ref), true
 		}
 	}
 	for _, k := range t.r.Constraints {
@@ -64,11 +64,7 @@ func (d *Planner) checkRekeyed() {
 			d.checkForeignTypes(k, r.ColumnByNum(num), d.Edit.Peek(k.RefRelation).ColumnByNum(k.RefColumns[n]))
 		}
 		if k.Validated {
-			t := &alteration{Planner: d, old: r, r: r}
-			t.raiseDangling(k)
-			for _, check := range t.checks {
-				d.AddSQL(check.SQL)
-			}
+			(&alteration{Planner: d, old: r, r: r}).checkKey(k)
 		}
 	}
 }

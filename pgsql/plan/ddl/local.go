@@ -48,7 +48,7 @@ func (d *Planner) Replicate(what *Replica) *Change {
 			d.failf(-1, pgerr.SerializationFailure, "could not serialize access due to concurrent schema change")
 		}
 		if r.Stored() {
-			d.AddSQL(d.tableSQL(lenient(r), r.Physical))
+			d.createStored(lenient(r))
 			d.createIndexes(r)
 		}
 	}
@@ -119,7 +119,7 @@ func (d *Planner) FollowDrops(gone []catalog.Need) *Change {
 		}
 	}
 	d.Edit.KeepLocal()
-	d.ops = nil // They define tables anew, which FollowDefinitions does for the local ones.
+	d.ops, d.work = nil, Work{} // They define tables anew, which FollowDefinitions does for the local ones.
 	drop.order = slices.DeleteFunc(drop.order, func(oid uint32) bool { return !cat.RelationByOID(oid).IsLocal() })
 	drop.typeUsers = slices.DeleteFunc(drop.typeUsers, func(u typeUser) bool { return !cat.RelationByOID(u.table).IsLocal() })
 	drop.dropCollected()

@@ -30,7 +30,7 @@ func (d *Planner) RefreshMaterializedView(s *ast.RefreshMatViewStmt) *Change {
 		c = d.Finish()
 	}
 	d.names.Does(effect.Deletes)
-	c.Ops = append(c.Ops, d.clearOps(r)...)
+	c.empty(r)
 	if !s.WithNoData {
 		d.names.Does(effect.Inserts)
 		c.Role = r.Owner

@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -106,23 +105,14 @@ func (d *Planner) releasePartition(r, parent *catalog.Relation) {
 func (d *Planner) checkUnreferred(r *catalog.Relation, ref catalog.ForeignKeyRef) {
 	k, name := ref.Constraint, ForeignKeyName(d.names.Catalog, ref, r.OID)
 	d.names.Use(ref.Relation)
-	columns, values := keyOf(ref.Relation, k.Columns)
 	e := pgerr.New(pgerr.ForeignKeyViolation, "removing partition \"%s\" violates foreign key constraint \"%s\"", r.Name, name)
 	declaring := ref.Relation
 	for declared := k; declared.Parent != 0; {
 		declaring, declared = d.names.Catalog.ConstraintByOID(declared.Parent)
 	}
 	e.Schema, e.Table, e.Constraint = declaring.SchemaName, declaring.Name, name
-	named := d.Edit.Peek(k.RefRelation)
-	referred := emit.HasKey(d.Edit.Family(r), r.Renumber(named, k.RefColumns), values, d.names.Catalog.KeyMatchOf(k, named))
-	if k.Period {
-		own := *k
-		own.RefColumns = r.Renumber(named, k.RefColumns)
-		referred = emit.Covered(catalog.ForeignKeyRef{Relation: ref.Relation, Constraint: &own}, d.Edit.Family(r))
-	}
-	check := RaiseIf(e, keyDetail(columns, "is still referenced from table \""+declaring.Name+"\"."),
-		"SELECT * FROM "+ref.Relation.Physical+" AS t WHERE "+referred)
-	d.add(emit.Op{SQL: check, Checks: ref.Relation.Physical})
+	says := "is still referenced from table \"" + declaring.Name + "\"."
+	d.work.Keys = append(d.work.Keys, KeyCheck{Constraint: k.OID, Leaving: r.OID, Violation: e, Says: says})
 }
 
 // ForeignKeyName is what errors call a foreign key where it refers to the rows of one table. PostgreSQL has a

@@ -20,10 +20,11 @@ type Planner struct {
 	onCommit     *OnCommit
 	altered      []*alteration           // tables whose rows have yet to follow the catalog
 	rekeyed      []catalog.ForeignKeyRef // one of whose columns gets other values
-	scans        []Scan                  // that the client's node makes before the change
-	refiled      []uint32                // Change.Refiled
-	reshapes     bool                    // columns are added, dropped or renamed
-	createsTable bool                    // the statement is CREATE TABLE, with or without AS
+	work         Work
+	unattended   bool     // the log may get the operations without the work
+	refiled      []uint32 // Change.Refiled
+	reshapes     bool     // columns are added, dropped or renamed
+	createsTable bool     // the statement is CREATE TABLE, with or without AS
 
 	named      []catalog.Address // the objects that DROP names
 	commented  catalog.Address   // that of COMMENT

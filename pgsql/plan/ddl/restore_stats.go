@@ -1,7 +1,6 @@
 package ddl
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -25,34 +24,40 @@ func (d *Planner) RestoreStats(s *ast.RestoreStatsStmt) *Change {
 		d.names.Use(r) // That replicates it.
 	}
 	key := []types.Value{types.IntValue(int64(s.Relation)), types.IntValue(int64(s.Column)), types.BoolValue(s.Inherited)}
-	d.add(emit.Op{SQL: addStatistic, Params: append(slices.Clip(key), types.BoolValue(s.Column != 0 && !s.Clears))})
+	adds := s.Column != 0 && !s.Clears
+	first := emit.Op{SQL: addStatistic, Params: append(slices.Clip(key), types.BoolValue(adds))}
+	if adds {
+		first.Rows = &catalog.RowChange{Table: "pg_statistic", Action: catalog.Insert, Where: statisticKey}
+	}
+	d.add(first)
 	switch {
 	case s.Clears:
-		d.add(emit.Op{SQL: "DELETE FROM pg_statistic" + ofStatistic, Params: key})
+		d.ChangeRows(catalog.DeleteRows("pg_statistic", statisticKey, key...))
 	case s.Column == 0:
 		for _, v := range s.Values {
 			d.restoreSize(d.names.Catalog.RelationByOID(s.Relation), v)
 		}
 	case s.Values != nil:
-		sets := ""
+		var columns []string
+		var values []types.Value
 		for _, v := range s.Values {
-			form := ", %s = ?%d"
-			if strings.HasPrefix(v.Column, "stavalues") { // anyarray is stored as text
-				form = ", %s = CAST(?%d AS TEXT)"
+			if strings.HasPrefix(v.Column, "stavalues") && !v.Value.IsNull() { // anyarray is stored as text
+				v.Value = types.TextBytes(v.Value.Bytes)
 			}
-			key = append(key, v.Value)
-			sets += fmt.Sprintf(form, v.Column, len(key))
+			columns, values = append(columns, v.Column), append(values, v.Value)
 		}
-		d.add(emit.Op{SQL: "UPDATE pg_statistic SET" + sets[1:] + ofStatistic, Params: key})
+		d.ChangeRows(catalog.UpdateRows("pg_statistic", columns, statisticKey, append(values, key...)...))
 	}
 	return d.Finish()
 }
 
 // restoreSize sets a column of pg_class. An index keeps its form in relpages (catalog.IndexForms).
 func (d *Planner) restoreSize(r *catalog.Relation, v ast.CatalogValue) {
-	value := "?2"
+	op := catalog.UpdateRows("pg_class", []string{v.Column}, []string{"oid"}, v.Value, types.IntValue(int64(r.OID)))
 	if v.Column == "relpages" && r.Index != nil {
-		value = fmt.Sprintf("max(?2, 0) / %d * %[1]d + relpages %% %[1]d", catalog.IndexForms)
+		op = catalog.SetIndexPages(r.OID, max(v.Value.Int64(), 0))
 	}
-	d.add(emit.Op{SQL: "UPDATE pg_class SET " + v.Column + " = " + value + " WHERE oid = ?1", Params: []types.Value{types.IntValue(int64(r.OID)), v.Value}})
+	d.ChangeRows(op)
 }
+
+var statisticKey = []string{"starelid", "staattnum", "stainherit"}

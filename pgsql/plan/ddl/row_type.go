@@ -1,13 +1,13 @@
 package ddl
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -94,7 +94,15 @@ func (d *Planner) reshapeColumn(is, r *catalog.Relation, c *catalog.Column, sett
 		d.fail(-1, refusal.WithHint("Drop the column's default, the expressions and foreign keys over it, or its materialized view, and make them again afterwards."))
 	}
 	t := d.alter(r.OID)
-	t.source[c.Num] = fmt.Sprintf("row_reshape(%s, %d, %d, x'%x')", cmp.Or(t.source[c.Num], c.Physical), c.Type, is.RowType, fields)
+	v := t.values[c.Num]
+	if v.x == nil {
+		v = t.storedValue(r, catalog.QuoteIdent(c.Name))
+	}
+	v.x = &tree.Template{
+		Base: tree.Typed(c.Type, c.Typmod, -1), SQL: fmt.Sprintf("row_reshape($1, %d, %d, $2)", c.Type, is.RowType),
+		Args: []tree.Expr{v.x, &tree.Const{Base: tree.Typed(types.ByteaOID, -1, -1), Val: types.BlobValue(fields)}},
+	}
+	t.values[c.Num], t.reshaped = v, append(t.reshaped, c.Num)
 	if t.again = true; c.Missing != "" {
 		t.r.Columns[c.Num-1].Missing = catalog.MissingUnknown
 	}

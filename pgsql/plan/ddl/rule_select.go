@@ -108,7 +108,7 @@ func (d *Planner) makeView(table, r *catalog.Relation) {
 		slices.ContainsFunc(table.Columns, func(c *catalog.Column) bool { return c.Generated != 0 || c.OwnedSequence != 0 }):
 		d.fail(-1, pgerr.Unsupported("converting a table that has more than plain columns to a view is not supported").WithHint("Drop the table, and create the view."))
 	}
-	d.AddSQL(RaiseIf(refusal("is not empty"), "", "SELECT 1 FROM "+table.Physical))
+	d.testRows(table, table.Physical, rowTest{rowValue: d.storedValue(table, "false"), violation: refusal("is not empty")})
 	d.dropTables(table.StoredTables())
 	r.Kind, r.Physical, r.RowID, r.HasRules, r.HadIndexes = catalog.KindView, "", "", false, false
 	r.Options, r.Tunings, r.Tablespace, r.ReplicaIdentity, r.Versioned = nil, nil, 0, 0, false

@@ -12,7 +12,7 @@ func (d *Planner) add(op emit.Op) { d.ops = append(d.ops, op) }
 // defineOp gives the table, stored under a name, the definition that the catalog has of it
 // now, and the name. Columns may be new at the end.
 func (d *Planner) defineOp(r *catalog.Relation, name string) emit.Op {
-	return emit.Op{Step: emit.DefineTable, SQL: d.tableSQL(r, r.Physical), Params: []types.Value{types.TextValue(name)}}
+	return emit.Op{Step: emit.DefineTable, SQL: d.tableSQL(r, r.Physical), Defines: r.Physical, Params: []types.Value{types.TextValue(name)}}
 }
 
 // dropTables drops stored tables.
@@ -40,19 +40,21 @@ func withoutColumns(define emit.Op, columns []types.Value) emit.Op {
 	return define
 }
 
-// fillOp gives all rows the one value of an expression in a column that has just been defined.
-func fillOp(r *catalog.Relation, c *catalog.Column, value string, params ...types.Value) emit.Op {
-	return emit.Op{Step: emit.FillColumn, SQL: "SELECT " + value, Params: append(textValues(r.Physical, c.Physical), params...)}
+// fillOp gives all rows one value in a column that has just been defined. Its Scan computes that value, which is the last parameter.
+func fillOp(r *catalog.Relation, c *catalog.Column) emit.Op {
+	return emit.Op{Step: emit.FillColumn, SQL: "SELECT ?", Params: textValues(r.Physical, c.Physical)}
 }
 
-// indexOps creates the physical index, and checks its constraint.
+// indexOps creates the physical index. The first operation defines it.
 func (d *Planner) indexOps(r *catalog.Relation, i *catalog.Index) []emit.Op {
 	defer d.analyzer.UsePathFor(r)()
 	if i.Inverted {
 		d.checkNearest(i)
-		return d.Invert(r, i).create()
+		ops := d.Invert(r, i).create()
+		ops[0].Defines, ops[0].Index = i.Physical, i.OID
+		return ops
 	}
-	op := emit.Op{Builds: r.Physical}
+	op := emit.Op{Builds: r.Physical, Defines: i.Physical, Index: i.OID}
 	if i.Immediate() {
 		op.Step, op.Params = emit.MakeUniqueIndex, []types.Value{}
 	}
@@ -66,14 +68,22 @@ func (d *Planner) indexOps(r *catalog.Relation, i *catalog.Index) []emit.Op {
 		}
 	}
 	op.SQL = d.indexSQL(r, i, where)
-	if i.Asserted() {
-		return []emit.Op{op, {SQL: d.raiseConflict(r, i), Queries: !indexServes(i)}}
-	}
-	unnamed := *i
-	unnamed.Physical = ""
-	op.Pieces = &emit.Pieces{Index: i.OID, Shape: d.indexSQL(r, &unnamed, where)}
 	return []emit.Op{op}
 }
 
-// AddSQL adds a physical statement.
-func (d *Planner) AddSQL(sql string) { d.ops = append(d.ops, emit.Op{SQL: sql}) }
+// IndexSQL returns the definition that SQLite would get of an index now.
+func (d *Planner) IndexSQL(r *catalog.Relation, i *catalog.Index) string {
+	return d.indexOps(r, i)[0].SQL
+}
+
+// createStored makes the table that stores the rows of r.
+func (d *Planner) createStored(r *catalog.Relation) {
+	d.add(emit.Op{SQL: d.tableSQL(r, r.Physical), Defines: r.Physical})
+}
+
+// ChangeRows adds a change of rows of the system catalogs that the catalog in memory does not have.
+func (d *Planner) ChangeRows(op catalog.Op) { d.add(opOf(op)) }
+
+func opOf(op catalog.Op) emit.Op {
+	return emit.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets, Rows: op.Rows}
+}

@@ -55,7 +55,7 @@ func ErrEmptyPeriod(r *catalog.Relation, k *catalog.Constraint) *pgerr.Error {
 func (t *alteration) requirePeriods(k *catalog.Constraint) {
 	for _, check := range t.r.Enforced() {
 		if check.OID == k.OID && check.Kind == catalog.Check {
-			t.raise(check.Columns, ErrEmptyPeriod(t.r, k), "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.physicalCondition(t.r, check.Expr))
+			t.require(check.Expr, ErrEmptyPeriod(t.r, k))
 		}
 	}
 	t.define()

@@ -90,6 +90,7 @@ func (d *Planner) viewName(s *ast.ViewStmt) *ast.RangeVar {
 
 // DropTemporary plans the drop of the session's schema of temporary relations with all that is in it; nil where there is no such schema.
 func (d *Planner) DropTemporary() *Change {
+	d.unattended = true
 	own := d.names.Catalog.Schema(d.names.Temporary)
 	if own == nil {
 		return nil
@@ -151,6 +152,7 @@ func (d *Planner) DiscardTemporary() *Change {
 // EndTransaction plans what ON COMMIT asks for: the tables to drop, and all that are to be
 // empty; of those, dirty tells which may have rows.
 func (d *Planner) EndTransaction(drop, empty []uint32, dirty func(uint32) bool) *Change {
+	d.unattended = true
 	rels := d.temporaryTables(empty)
 	for _, r := range rels {
 		for _, ref := range d.names.Catalog.ReferringTo(r) {
@@ -167,7 +169,7 @@ func (d *Planner) EndTransaction(drop, empty []uint32, dirty func(uint32) bool) 
 		}
 		d.names.Use(r)
 		if d.names.Does(effect.Deletes); r.IsLocal() {
-			c.Ops = append(c.Ops, d.clearOps(r)...)
+			c.empty(r)
 		} else {
 			c.Ops = append(c.Ops, emit.Op{SQL: "DELETE FROM " + r.Physical})
 		}
@@ -175,7 +177,7 @@ func (d *Planner) EndTransaction(drop, empty []uint32, dirty func(uint32) bool) 
 	if gone := d.temporaryTables(drop); len(gone) > 0 {
 		d.dropAll(gone)
 		dropped := d.Finish()
-		dropped.Ops = append(c.Ops, dropped.Ops...)
+		dropped.Ops, dropped.Work.Emptied = append(c.Ops, dropped.Ops...), c.Work.Emptied
 		return dropped
 	}
 	return c

@@ -52,17 +52,17 @@ func (d *Planner) Truncate(s *ast.TruncateStmt) (*Change, []*catalog.Relation) {
 		}
 	}
 	ordered := d.childrenFirst(rels)
-	c.Ops, c.Placement = append(d.clearOps(ordered...), d.showTruncation(ordered)...), placementOf(rels)
+	c.empty(ordered...)
+	c.Ops, c.Placement = append(c.Ops, d.showTruncation(ordered)...), placementOf(rels)
 	for _, rel := range ordered {
 		d.names.Use(rel)
 		if s.RestartIdentity {
 			for _, seq := range d.names.Catalog.OwnedSequences(rel.OID) {
+				c.Restarts = append(c.Restarts, catalog.SequenceRestart{Sequence: seq.OID, Value: seq.Sequence.Start})
 				if seq.IsLocal() {
-					c.LocalRestarts = append(c.LocalRestarts, catalog.SequenceRestart{Sequence: seq.OID, Value: seq.Sequence.Start})
 					continue
 				}
 				c.Ops = append(c.Ops, restartSequence(seq))
-				c.Restarts = append(c.Restarts, seq.OID)
 				d.names.Does(effect.SequenceRows)
 			}
 		}
@@ -70,31 +70,27 @@ func (d *Planner) Truncate(s *ast.TruncateStmt) (*Change, []*catalog.Relation) {
 	return c, rels
 }
 
-// clearOps empties tables, of which each comes before those that it refers to.
-func (d *Planner) clearOps(tables ...*catalog.Relation) (ops []emit.Op) {
+// empty takes all rows from some tables, of which each comes before those that it refers to.
+func (c *Change) empty(tables ...*catalog.Relation) {
 	var names []string
 	for _, r := range tables {
 		names = append(names, r.StoredTables()...)
 	}
-	if names != nil {
-		ops = append(ops, emit.Op{Step: emit.ClearTables, Params: textValues(names...)})
-	}
-	return ops
+	c.Ops = append(c.Ops, emit.Op{Step: emit.ClearTables, Params: textValues(names...)})
+	c.Work.Emptied = append(c.Work.Emptied, tables...)
 }
 
 // showTruncation gives tables another relfilenode, by which older snapshots know that their rows are gone. A plan may run
 // many times, so it cannot have new OIDs for that. With a large odd step no number comes twice in 2^32 times.
 func (d *Planner) showTruncation(tables []*catalog.Relation) []emit.Op {
-	renumber := emit.Op{SQL: "UPDATE pg_class SET relfilenode = (relfilenode + 2654435761) % 4294967296 WHERE oid = ?1"}
+	const step = 2654435761
+	var shared []uint32
 	for _, r := range tables {
 		if r.Key == nil && !r.IsTemporary() {
-			renumber.Params, renumber.Sets = append(renumber.Params, types.IntValue(int64(r.OID))), renumber.Sets+1
+			shared = append(shared, r.OID)
 		}
 	}
-	if renumber.Sets == 0 {
-		return nil
-	}
-	return []emit.Op{renumber}
+	return advanceFilenodes(step, shared)
 }
 
 // restartSequence sets a sequence back to its start.

@@ -294,7 +294,7 @@ func (d *dropper) dropTypeUsers() {
 			if t != nil {
 				t.finish()
 			}
-			t = &alteration{Planner: d.Planner, old: d.names.Catalog.RelationByOID(u.table), r: d.Edit.Relation(u.table), source: map[int16]string{}, quiet: true}
+			t = &alteration{Planner: d.Planner, old: d.names.Catalog.RelationByOID(u.table), r: d.Edit.Relation(u.table), quiet: true}
 		}
 		switch k := t.r.ConstraintByOID(u.object); {
 		case u.byName:

@@ -23,7 +23,7 @@ func (d *Planner) Upkeep(s *ast.UpkeepStmt) *Change {
 	d.analyzer.UseSafePath()
 	d.reindex(r, s.Reindexed)
 	if s.Rows != nil {
-		d.add(emit.Op{SQL: "UPDATE pg_class SET reltuples = ?2 WHERE oid = ?1", Params: []types.Value{types.IntValue(int64(r.OID)), types.FloatValue(float64(float32(*s.Rows)))}})
+		d.ChangeRows(catalog.UpdateRows("pg_class", []string{"reltuples"}, []string{"oid"}, types.FloatValue(float64(float32(*s.Rows))), types.IntValue(int64(r.OID))))
 	}
 	if s.NoIndexes && r.HadIndexes {
 		d.Edit.Relation(r.OID).HadIndexes = false
@@ -53,13 +53,29 @@ func (d *Planner) reindex(table *catalog.Relation, indexes []uint32) {
 }
 
 // renumber gives relations another relfilenode, by which tools know that PostgreSQL has written them anew. Their rows stay
-// for older snapshots. A relation without rows of its own has no such number.
+// for older snapshots.
 func (d *Planner) renumber(relations ...uint32) {
-	op := emit.Op{SQL: "UPDATE pg_class SET relfilenode = (relfilenode + ?2) % 4294967296 WHERE oid = ?1 AND relfilenode <> 0", Sets: len(relations)}
+	d.ops = append(d.ops, advanceFilenodes(catalog.FilenodeStep, relations)...)
+}
+
+// advanceFilenodes adds a step to the relfilenode of some relations. One without rows of its own has no such number.
+func advanceFilenodes(step int64, relations []uint32) []emit.Op {
+	if len(relations) == 0 {
+		return nil
+	}
+	op := emit.Op{SQL: "UPDATE pg_class SET relfilenode = (relfilenode + ?1) % 4294967296 WHERE oid = ?2 AND relfilenode <> 0", Sets: len(relations), Rows: filenodeStep}
 	for _, oid := range relations {
-		op.Params = append(op.Params, types.IntValue(int64(oid)), types.IntValue(catalog.FilenodeStep))
+		op.Params = append(op.Params, types.IntValue(step), types.IntValue(int64(oid)))
 	}
-	if op.Sets > 0 {
-		d.add(op)
-	}
+	return []emit.Op{op}
+}
+
+var filenodeStep = &catalog.RowChange{
+	Table: "pg_class", Action: catalog.Update, Set: []string{"relfilenode"}, Where: []string{"oid"},
+	Derive: func(old, step types.Value) types.Value {
+		if old.Int64() == 0 {
+			return old
+		}
+		return types.IntValue((old.Int64() + step.Int64()) % (1 << 32))
+	},
 }

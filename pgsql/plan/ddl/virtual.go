@@ -99,7 +99,7 @@ func errGeneratedKind(code string, parent, child *catalog.Column) *pgerr.Error {
 // recheckVirtual defines a virtual column that is new or gives other values, and tests the rows against its constraints.
 func (t *alteration) recheckVirtual(c *catalog.Column) {
 	if t.define(); c.NotNull {
-		t.requireValues(c, t.r.Physical)
+		t.requireValues(c)
 	}
 	for _, k := range t.r.Constraints {
 		if k.Kind == catalog.Check && slices.Contains(k.Columns, c.Num) {

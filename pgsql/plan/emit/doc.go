@@ -2,7 +2,7 @@
 // with ?n for $n. The executor runs queries and writes (pgsql/plan/planner); this package is for
 // what every node has to compute when it applies the log:
 //
-//   - the expressions of definitions: checks, keys and predicates of indexes, new values of columns (Bare, Qualified);
+//   - the expressions of definitions: checks, keys and predicates of indexes (Bare);
 //   - simple writes, which have no sub-query and may go straight to the log (Insert, Change);
 //   - the plain queries of constraints and of reads by key (Query, Row, HasKey).
 //

@@ -70,15 +70,6 @@ func Bare(c *tree.Common, r *tree.Entry, x tree.Expr, in Place) (sql string, con
 	return e.text(), e.constants
 }
 
-// Qualified writes x with the columns of r as those of a row that has another name.
-func Qualified(c *tree.Common, r *tree.Entry, row string, x tree.Expr) string {
-	e := newEmitter(c)
-	e.bare, e.prefix = r, row
-	e.anchor = &rawExpr{write: func(e *emitter) { e.s(row, ".rowid") }}
-	e.expr(tree.Expanded(x))
-	return e.text()
-}
-
 // rawExpr is what the emitter itself writes in the place of an expression.
 type rawExpr struct {
 	tree.Base

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
@@ -198,6 +199,10 @@ func boolTest(x *expr.Expr, kind ast.BoolTestKind) *expr.Expr {
 
 // expand fills a template. fn is the function that it is of, or nil.
 func (p *planner) expand(t expr.Template, fn *builtin.Function) *expr.Expr {
+	if fn != nil && uint32(fn.OID) < catalog.FirstUserOID && expr.ReadsCatalogs(fn.Name) {
+		p.query.ReadsCatalogs = true
+		return p.catalogCall(fn.Name, t)
+	}
 	t.Complete = p.completion(fn)
 	return p.compiler.Expand(t)
 }
@@ -205,7 +210,7 @@ func (p *planner) expand(t expr.Template, fn *builtin.Function) *expr.Expr {
 // completion returns expr.Template.Complete for the template of a function, which may be nil.
 func (p *planner) completion(fn *builtin.Function) func(*expr.Expr) {
 	if fn != nil && fn.ReadsByCall() {
-		p.query.Stored, p.query.AnyTable = true, true
+		p.query.Stored = true
 	}
 	return func(x *expr.Expr) {
 		if x.Declared = x.Name == builtin.DeclaredCall; fn != nil {
@@ -543,4 +548,10 @@ func (p *planner) bindBodyOver(x *tree.Call, b *body) *expr.Expr {
 		}
 		return expr.Node(expr.Case, x.OID, expr.Any(nulls...), expr.Null, result)
 	})
+}
+
+// catalogCall is the call of a function that expr.ReadsCatalogs, with the arguments of a template.
+func (p *planner) catalogCall(function string, t expr.Template) *expr.Expr {
+	p.query.Stored, p.Parallel = true, false
+	return expr.New(expr.Expr{Kind: expr.Lookup, Name: function, Type: t.Result, Args: t.Args, Varies: function == "pg_sequence_last_value"})
 }

@@ -2,7 +2,6 @@ package planner
 
 import (
 	"slices"
-	"strconv"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
@@ -128,8 +127,8 @@ func (p *planner) bindSequence(r *tree.Entry) relation {
 	columns := make([]*expr.Expr, len(r.Columns))
 	for i, c := range r.Columns {
 		if columns[i] = integer(0).As(c.OID); c.Physical != "log_cnt" && !c.Presence {
-			sql := "(SELECT " + c.Physical + " FROM polyreme_sequence WHERE oid = " + strconv.FormatUint(uint64(r.Relation.OID), 10) + ")"
-			columns[i] = p.expand(expr.Template{SQL: sql, Result: c.OID}, nil)
+			args := []*expr.Expr{integer(int64(r.Relation.OID)), integer(int64(slices.Index([]string{"last_value", "is_called"}, c.Physical)))}
+			columns[i] = p.catalogCall(expr.SequenceField, expr.Template{Args: args, Result: c.OID})
 		}
 	}
 	rows, columns := p.inSlots(&oneRow{}, columns)
@@ -191,6 +190,7 @@ func (p *planner) drawnRows(rows relation, count, lot *expr.Expr) relation {
 // bindMember returns the rows of one table of an entry, in some slots.
 func (p *planner) bindMember(e *tableEntry, table *catalog.Relation, slots expr.Slots) (rows relation) {
 	p.inverted = p.inverted || slices.ContainsFunc(table.Indexes, func(i *catalog.Index) bool { return i.Inverted })
+	p.query.ReadsCatalogs = p.query.ReadsCatalogs || table.System && !table.OfLargeObjects()
 	stored := slots.Without(expr.SlotsOf(e.tableOID))
 	rows = &scan{properties: properties{outputs: stored}, tableEntry: e, table: table, tree: &storage.Tree{Name: table.Physical}}
 	if slices.Contains(e.Gone, table.OID) {

@@ -213,36 +213,12 @@ func (p *planner) arrange(s *selection, places []int, sets stagedSets) {
 	if q.Marks != nil {
 		s.rows = p.bindLocks(q, s.rows)
 	}
-	if q.RowsFirst && sets == nil {
-		s.rows = p.limited(q, s.rows, order)
-		p.readTablesFirst(s)
-	}
+
 	s.rows = sets.over(s.rows)
 	if slices.ContainsFunc(s.targets, (*expr.Expr).Volatile) { // then the order of all matters
 		s.rows, s.targets = p.inSlots(s.rows, s.targets)
 	}
-	if !q.RowsFirst || sets != nil {
-		s.rows = p.limited(q, s.rows, order)
-	}
-}
-
-// readTablesFirst has all rows read before the volatile functions of a select list run, which may write. The sub-queries and the
-// other functions of that list are computed before, too, so that these do not see the writes.
-func (p *planner) readTablesFirst(s *selection) {
-	isSubquery := func(x *expr.Expr) bool { return x.Kind == expr.Subquery }
-	for i, target := range s.targets {
-		s.targets[i] = expr.Replace(target, func(x *expr.Expr) *expr.Expr {
-			if x.Volatile() || !x.Reads().Within(s.rows.props().outputs) {
-				return nil
-			} else if !x.Costly() || x != target && !expr.Contains(x, isSubquery) {
-				return x
-			}
-			var columns []*expr.Expr
-			s.rows, columns = p.inSlots(s.rows, []*expr.Expr{x})
-			return columns[0]
-		})
-	}
-	s.rows = &readFirst{above(s.rows), s.rows}
+	s.rows = p.limited(q, s.rows, order)
 }
 
 func (p *planner) limited(q *tree.Query, rows relation, order []sortKey) relation {

@@ -71,9 +71,6 @@ func (s *scan) allIndexes(p *planner) []*index {
 	return s.indexes
 }
 
-// postingKeys are the keys of the tree of an inverted index.
-var postingKeys = make([]storage.Key, 2)
-
 func (s *scan) indexOf(p *planner, def *catalog.Index, rowid indexKey) *index {
 	cat := p.Common.Collations.Catalog
 	ix := &index{def: def, name: def.Name, tree: descriptor.IndexTree(cat, s.table, def), covers: readsOf(rowid.xs)}
@@ -93,7 +90,7 @@ func (s *scan) indexOf(p *planner, def *catalog.Index, rowid indexKey) *index {
 	}
 	ix.bound = def.Where == "" && !def.HasColumn(0)
 	if def.Inverted {
-		ix.tree.Keys, ix.tree.Partial = postingKeys, false
+		ix.tree = descriptor.PostingsTree(s.table, def)
 		return ix
 	}
 	if ix.keys = append(ix.keys, rowid); def.Immediate() {

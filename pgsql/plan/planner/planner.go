@@ -56,6 +56,8 @@ type Query struct {
 	// Stored tells that it reads the database, and Indexes are those that it searches there.
 	Stored  bool
 	Indexes []*storage.Tree
+	// ReadsCatalogs tells that it reads a system catalog which DDL changes.
+	ReadsCatalogs bool
 	// Parallel tells that it has a Gather.
 	Parallel bool
 	// Formula, unless it is nil, computes the only value of a query that reads nothing and calls no volatile function.

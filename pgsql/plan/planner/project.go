@@ -194,29 +194,10 @@ func orderWithin(order []sortKey, without expr.Slots) []sortKey {
 	return order
 }
 
-// readFirst reads all rows of its input before it gives the first.
-type readFirst struct {
-	properties
-	input relation
-}
-
-func (r *readFirst) plan(p *planner, req request) *path {
-	in := p.best(r.input, request{})
-	t := &path{rows: in.rows, startup: in.total, total: in.total + in.rows*storeCost}
-	t.build = func(need expr.Slots) *step {
-		s := p.newStep("Materialize", t)
-		s.node = s.input(p.buildEager(in, need))
-		return s
-	}
-	return p.filtered(t, req.quals, r.outputs)
-}
-
 // buildEager builds a path so that all its rows are read before the first is given.
 func (p *planner) buildEager(in *path, need expr.Slots) *step {
-	before := len(p.scans)
 	s := in.build(need)
-	s.node = &exec.Materialize{Input: s.node, Slots: s.kept(need), Dependence: s.dependence(), Eager: true, First: len(p.query.First)}
-	p.query.First, p.scans = append(p.query.First, slices.Clone(p.scans[before:])), p.scans[:before]
+	s.node = &exec.Materialize{Input: s.node, Slots: s.kept(need), Dependence: s.dependence(), Eager: true}
 	return s
 }
 

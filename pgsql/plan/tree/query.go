@@ -65,21 +65,6 @@ func MayWrite(x Expr) bool {
 	return ok && f.Body == nil && f.Fn.Called() && f.Fn.Volatility == 'v'
 }
 
-// hasEffect tells whether an effect is in x.
-func hasEffect(x Expr) bool {
-	return Contains(x, IsEffect)
-}
-
-// Postponed tells whether target i is computed after the sort.
-func (q *Query) Postponed(i int) bool {
-	for k := range q.Order {
-		if q.Order[k].Target == i {
-			return false
-		}
-	}
-	return !q.Targets[i].Junk && hasEffect(q.Targets[i].X)
-}
-
 // OuterJoinedEntry tells whether an entry of the FROM clause is on the nullable side of
 // a join.
 func OuterJoinedEntry(q *Query, r *Entry) bool {

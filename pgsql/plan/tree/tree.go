@@ -432,7 +432,6 @@ type Query struct {
 	Values   [][]Expr
 
 	HasAgg, HasWindow bool
-	RowsFirst         bool // all its rows are read before the columns with effects are computed
 	SingleRow         bool // known to give at most one row
 
 	Write *Write // of a statement that changes rows, whose RETURNING are the targets; else nil

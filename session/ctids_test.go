@@ -1,0 +1,26 @@
+package session_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"polyreme/internal/sqltest"
+)
+
+// The ctid that a lone INSERT returns names its row afterwards, although another client has inserted a row meanwhile. That row is not lost either.
+func TestLoneInsertReturnsLastingCtids(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		other := c.Nodes[0].Connect()
+		for _, rows := range []int{1, 3000} { // The second table goes ahead of its entry.
+			must(t, other, "DROP TABLE IF EXISTS heap; CREATE TABLE heap (n int); SELECT pg_advisory_lock(1)")
+			answer := sqltest.Later(t, conn, fmt.Sprintf(`WITH new AS (INSERT INTO heap SELECT generate_series(1, %d) RETURNING ctid)
+				SELECT min(ctid) FROM new HAVING pg_advisory_xact_lock(min(1)) IS NOT NULL`, rows))
+			must(t, other, "INSERT INTO heap VALUES (0)")
+			must(t, other, "SELECT pg_advisory_unlock(1)")
+			sqltest.Expect(t, other, "SELECT n FROM heap WHERE ctid = '"+<-answer+"'", "1")
+			sqltest.Expect(t, other, "SELECT count(*) FROM heap", fmt.Sprint(rows+1))
+		}
+	})
+}

@@ -1,0 +1,97 @@
+package sqlfsm
+
+import (
+	"polyreme/pgsql/exec/storage"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// What a transaction asks of a state, besides its trees
+
+// The types of SQLite's that transactions have to name.
+type (
+	Watcher = sqlite.Watcher
+	Usage   = sqlite.Usage
+)
+
+// PageSize is that of the file.
+const PageSize = sqlite.PageSize
+
+// ErrInterrupted ends the work on a Reader whose Watcher has seen its context end.
+var ErrInterrupted = sqlite.ErrInterrupted
+
+// Digest runs a query, and returns the Expect with which it passes in apply on the same state. It also tells about how many nanoseconds that takes.
+func (r *Reader) Digest(query *raftlog.Operation) (digest []byte, work int64, err error) {
+	x, before := executor{conn: r.Conn, env: r.Env}, r.Conn.Worked()
+	err = x.exec(query, new(raftlog.StatementResult), true)
+	return x.digest, r.Conn.Worked() - before, r.Err(err)
+}
+
+// SizeOf estimates a table. One that is not there is empty.
+func (r *Reader) SizeOf(table string) (sqlite.TableSize, error) {
+	size, err := sizeOf(r.Conn, table)
+	return size, r.Err(err)
+}
+
+// LastRowID returns the greatest rowid of a table, and at least 0.
+func (r *Reader) LastRowID(table string) (int64, error) {
+	trees, err := r.Conn.BeginReading()
+	if err != nil {
+		return 0, r.Err(err)
+	}
+	defer trees.End(nil)
+	tree := &storage.Tree{Name: table}
+	if !trees.Has(tree) {
+		return 0, nil
+	}
+	rows, err := trees.Open(tree, storage.Fetching)
+	if err != nil {
+		return 0, r.Err(err)
+	}
+	if found, err := rows.Seek(nil, false, true); !found {
+		return 0, r.Err(err)
+	}
+	return max(rows.RowID(), 0), nil
+}
+
+// Definitions returns those of some tables and of their indexes, by name.
+func (r *Reader) Definitions(tables []string) (map[string]string, error) {
+	trees, err := r.Conn.Trees(tables)
+	definitions := map[string]string{}
+	for _, t := range trees {
+		definitions[t.Name] = t.Definition
+	}
+	return definitions, r.Err(err)
+}
+
+// ImageColumns returns the columns of a table in the order in which the image of a row has them, when one transaction hands that row over to
+// another. tied marks those in a unique or a foreign key, for which other rows might have to change.
+func (r *Reader) ImageColumns(table string) (columns []string, tied []bool, err error) {
+	layout, err := r.Conn.Layout(table)
+	if err != nil {
+		return nil, nil, r.Err(err)
+	}
+	for i := range layout.Columns {
+		tied = append(tied, layout.Unique[i] || layout.Refers[i])
+	}
+	if numbersRows(layout) {
+		layout.Columns[layout.RowID] = storage.RowID
+	}
+	return layout.Columns, tied, nil
+}
+
+// KeyScans tells by which trees a simple write finds its row. It knows nothing where the state lacks the table.
+func (r *Reader) KeyScans(sql string) *Usage {
+	u := new(Usage)
+	stmt, err := r.Conn.Prepare(sql)
+	if err != nil {
+		return u
+	}
+	defer stmt.Close()
+	for _, scan := range stmt.Scans() {
+		if scan.Kind == sqlite.ByKey {
+			u.Scans = append(u.Scans, sqlite.Scan{Tree: scan.Tree, Kind: scan.Kind, Rows: 1})
+		}
+	}
+	return u
+}
