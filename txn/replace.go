@@ -18,7 +18,6 @@ import (
 	"polyreme/sqlfsm"
 	"polyreme/txn/bulk"
 	"polyreme/txn/changeset"
-	"polyreme/txn/rowlocks"
 	"polyreme/txn/writebuffer"
 )
 
@@ -37,8 +36,6 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	a, err := t.worthSendingAhead(ctx)
 	if err != nil || a.tables() == nil {
 		return err
-	} else if t.yields { // Such locks keep no foreign key true. The statements run again with others.
-		return rowlocks.ErrUpdated()
 	}
 	if err := t.confirm(ctx); err != nil {
 		return err
