@@ -344,7 +344,7 @@ func (s *Session) keptBytes(options ast.CursorOptions) int64 {
 func (s *Session) beginCursor(ctx context.Context, c *cursor) error {
 	q, runs := c.rest.(*resultset.Query)
 	switch _, waits := c.rest.(*unstarted); {
-	case c.hold && s.client.Tx() == nil, !runs && !waits, runs && s.lacksRoom(q, s.cursors.computing()):
+	case c.hold && s.client.Tx() == nil, !runs && !waits, runs && s.lacksRoom(s.cursors.computing()):
 		return c.compute(ctx, 0, allRows)
 	case waits:
 		return nil
@@ -358,8 +358,8 @@ func (s *Session) beginCursor(ctx context.Context, c *cursor) error {
 }
 
 // lacksRoom tells whether a query has to end at once, because so many others of the session run, or because the node needs its connection.
-func (s *Session) lacksRoom(q *resultset.Query, running int) bool {
-	return running >= runningMax || q.Reader != nil && s.db.Store.Crowded()
+func (s *Session) lacksRoom(running int) bool {
+	return running >= runningMax || s.db.Store.Crowded()
 }
 
 // hasEffects tells whether others could notice that a query computes a row which nobody has asked for.

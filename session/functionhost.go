@@ -252,9 +252,9 @@ func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsq
 		result.Outs = p.Plan.Calls[len(p.Plan.Calls)-1].Outs
 	}
 	if rowsMax == plpgsql.LoopRows {
-		if q, runs := p.Rows.(*resultset.Query); runs && isQuery(p.Plan) {
+		if _, runs := p.Rows.(*resultset.Query); runs && isQuery(p.Plan) {
 			looping = true
-			result.Rest, err = h.beginLoop(p, q)
+			result.Rest, err = h.beginLoop(p)
 			return result, err
 		}
 		rowsMax = plpgsql.ManyRows

@@ -10,7 +10,6 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn"
-	"polyreme/txn/resultset"
 )
 
 // A FOR loop of PL/pgSQL fetches so many rows at first, and so many each time after that. (exec_for_query)
@@ -33,7 +32,7 @@ type loop struct {
 }
 
 // beginLoop makes the rows of a running query those of a loop, which closes the portal.
-func (h *functionHost) beginLoop(p *portal, q *resultset.Query) (plpgsql.Rest, error) {
+func (h *functionHost) beginLoop(p *portal) (plpgsql.Rest, error) {
 	l := &loop{host: h, portal: p, step: loopRowsFirst}
 	if !h.calls.atomic || h.set != nil {
 		l.step = 1
@@ -46,7 +45,7 @@ func (h *functionHost) beginLoop(p *portal, q *resultset.Query) (plpgsql.Rest, e
 		}
 	}
 	h.calls.loops = append(h.calls.loops, l)
-	if h.lacksRoom(q, running) {
+	if h.lacksRoom(running) {
 		if err := l.computeRest(); err != nil {
 			l.Drop()
 			return nil, err
