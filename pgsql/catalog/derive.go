@@ -216,7 +216,10 @@ func rowTypes(r *Relation) (row, array *Type) {
 func fillIndexColumn(r *Relation, index *Index, n int) {
 	key := &index.Columns[n]
 	if column := r.ColumnByNum(key.Num); column != nil {
-		key.Type, key.Typmod = column.Type, column.Typmod
+		key.Type = column.Type
+		if column.Typmod >= 0 || index.NearestClass() == nil { // Such an index keeps the dimensions that its column has lost.
+			key.Typmod = column.Typmod
+		}
 		if key.Name == "" {
 			key.Name = column.Name
 		}

@@ -543,6 +543,9 @@ func (t *alteration) retypeKey(i *catalog.Index, n int, to types.OID, typmod int
 	if key.OpClass != catalog.DefaultOpClass(i.Method, key.Type) || key.Options != "" {
 		named.OpClass = []string{catalog.OpClassByOID(key.OpClass).Name}
 	}
+	if i.NearestClass() != nil && typmod < 0 && !t.again { // The index stays, and its dimensions decide how many rows a block has.
+		typmod = key.Typmod
+	}
 	key.Type, key.Typmod, key.OpClass = to, typmod, catalog.DefaultOpClass(i.Method, to)
 	t.indexOpClass(i, key, named)
 	t.checkKeyCollation(*key)
