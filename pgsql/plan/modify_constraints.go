@@ -124,6 +124,9 @@ func (t *rowTests) domains(i int) {
 		t.require(columnTest{column: column}, test.Condition) // which raises its error itself
 	}
 	of := t.names.Catalog.Domain(column.Domain)
+	for _, domain := range of {
+		t.names.UseType(domain.OID)
+	}
 	if of.NotNull() {
 		t.notNull(i)
 	}
