@@ -41,8 +41,12 @@ var workloads = map[string]workload{
 		}
 		return c.selectRow(ctx)
 	},
-	"copy": (*client).copyRows,
-	"ten":  (*client).tenInserts,
+	"copy":       (*client).copyRows,
+	"counter":    func(c *client, ctx context.Context) (int, error) { return 1, c.exec(ctx, "counter") },
+	"upsert":     func(c *client, ctx context.Context) (int, error) { return 1, c.exec(ctx, "upsert", c.key()) },
+	"hot-upsert": func(c *client, ctx context.Context) (int, error) { return 1, c.exec(ctx, "upsert", "1") },
+	"pipeline":   (*client).pipeline,
+	"ten":        (*client).tenInserts,
 	// The statement as one text, as psql and many object-relational mappers send it.
 	"plain-insert": func(c *client, ctx context.Context) (int, error) {
 		return 1, c.plain(ctx, "INSERT INTO bench_log(who, amount, note) VALUES ("+strconv.Itoa(c.random.IntN(1000))+", 12.50, 'a note of some length')")
@@ -53,10 +57,12 @@ var workloads = map[string]workload{
 }
 
 var prepared = map[string]string{
-	"insert": "INSERT INTO bench_log(who, amount, note) VALUES ($1, $2, $3)",
-	"random": "INSERT INTO bench_log(id, who, amount, note) VALUES ($1, $2, $3, $4)",
-	"update": "UPDATE bench SET n = n + 1 WHERE id = $1",
-	"select": "SELECT n, filler FROM bench WHERE id = $1",
+	"insert":  "INSERT INTO bench_log(who, amount, note) VALUES ($1, $2, $3)",
+	"random":  "INSERT INTO bench_log(id, who, amount, note) VALUES ($1, $2, $3, $4)",
+	"update":  "UPDATE bench SET n = n + 1 WHERE id = $1",
+	"counter": "UPDATE bench SET n = n + 1 WHERE id = 1 RETURNING n",
+	"upsert":  "INSERT INTO bench(id, n, filler) VALUES ($1, 0, '') ON CONFLICT (id) DO UPDATE SET n = bench.n + 1",
+	"select":  "SELECT n, filler FROM bench WHERE id = $1",
 }
 
 func (c *client) exec(ctx context.Context, name string, args ...string) error {
@@ -77,6 +83,16 @@ func (c *client) insert(ctx context.Context) (int, error) {
 func (c *client) insertRandom(ctx context.Context) (int, error) {
 	c.next++
 	return 1, c.exec(ctx, "random", strconv.FormatInt(c.next, 10), strconv.Itoa(c.random.IntN(1000)), "12.50", "a note of some length")
+}
+
+// pipeline sends a hundred inserts before one Sync.
+func (c *client) pipeline(ctx context.Context) (int, error) {
+	const inserts = 100
+	var batch pgconn.Batch
+	for range inserts {
+		batch.ExecPrepared("insert", [][]byte{[]byte("1"), []byte("12.50"), []byte("a note of some length")}, nil, nil)
+	}
+	return inserts, c.conn.ExecBatch(ctx, &batch).Close()
 }
 
 // tenInserts is a block of ten inserts, whose keys the database draws.
