@@ -26,7 +26,8 @@ type world struct {
 	gone    map[string]bool // refuse calls, and make none
 	deaf    map[string]bool // do not answer
 	calls   int
-	lose    byte // messages of this kind get lost
+	lose    byte          // messages of this kind get lost
+	slow    time.Duration // that the answer to opGates takes
 }
 
 // newWorld has the nodes a, which leads, b and c. It needs a bubble.
@@ -112,6 +113,11 @@ func (m member) CallLocks(ctx context.Context, id string, payload []byte) ([]byt
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}
+	var slow time.Duration
+	if payload[0] == opGates {
+		m.with(func() { slow = m.slow })
+	}
+	defer time.Sleep(slow)
 	return to.Serve(ctx, payload)
 }
 
@@ -145,8 +151,8 @@ func TestFastPath(t *testing.T) {
 		{OnTable(1, RowExclusive), OnTable(1, Share)},
 		{OnRow(1, 7, ForKeyShare), OnRow(1, 7, ForUpdate)},
 		{OnRow(1, 7, FreshKey), OnRow(1, 7, ForUpdate)},
-		{OnAllRows(1, StraightWrite), OnRow(1, 7, ForNoKeyUpdate)},
-		{OnAllRows(1, StraightRefer), OnRow(1, 7, ForUpdate)},
+		{OnAllRows(1, OptimisticWrite), OnRow(1, 7, ForNoKeyUpdate)},
+		{OnAllRows(1, OptimisticRefer), OnRow(1, 7, ForUpdate)},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			w, _, b, c := newWorld(t)
@@ -462,5 +468,19 @@ func TestClaims(t *testing.T) {
 		if g := expect(t, "third", request(t, second, Block, OnClaim(1, Claim{8, ""})), Granted); g.AsNewAs() != 5 || g.Rivals != nil {
 			t.Errorf("a later claim is as new as %d with rivals %v, want 5 and none", g.AsNewAs(), g.Rivals)
 		}
+	})
+}
+
+// TestUndoOvertakesHandIn: a weak lock is free if it is given up while the report of it is on its way to the leader.
+func TestUndoOvertakesHandIn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, _, b, c := newWorld(t)
+		reader := b.NewHolder(1)
+		expect(t, "the weak locks", request(t, reader, Block, OnTable(2, AccessShare), OnTable(1, AccessShare)), Granted)
+		w.with(func() { w.slow = time.Millisecond })
+		granted := request(t, c.NewHolder(2), Block, OnTable(1, AccessExclusive))
+		reader.Cut(1)
+		expect(t, "the lock that was given up", granted, Granted)
+		expect(t, "the lock that was kept", request(t, c.NewHolder(3), Fail, OnTable(2, AccessExclusive)), Busy)
 	})
 }

@@ -1,6 +1,7 @@
 package locks
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 
@@ -17,7 +18,7 @@ import (
 //	want    uvarint
 //	width   uvarint
 //	flags   uvarint   1 yields, 2 wary, 4 jumps, 8 inherits, 16 only follows
-//	seen    uvarint   Request.Seen
+//	seen    uvarint   Request.Seen; of opUndo: the round
 //	only    an owner: its node as uvarint length and bytes, and uvarint
 //
 // and up to the end
@@ -52,6 +53,8 @@ type message struct {
 	live    []uint64
 	gates   gateList
 	offers  []Offer
+	// round, of opUndo, is the number of the last gateList that the node had when it gave the locks up.
+	round uint64
 }
 
 const (
@@ -85,7 +88,7 @@ func (m *message) encode() []byte {
 	}
 	b := appendText(append(make([]byte, 0, 64+8*len(r.Items)), m.op), run)
 	flags := flag(r.Yields) | flag(r.Wary)<<1 | flag(r.Jumps)<<2 | flag(r.Inherits)<<3 | flag(r.Only != Owner{})<<4
-	b = appendNumbers(b, m.owner.ID, index, uint64(r.Wait), uint64(r.Want), uint64(r.Width), uint64(flags), uint64(r.Seen))
+	b = appendNumbers(b, m.owner.ID, index, uint64(r.Wait), uint64(r.Want), uint64(r.Width), uint64(flags), cmp.Or(m.round, uint64(r.Seen)))
 	if r.Only != (Owner{}) {
 		b = appendOwner(b, r.Only)
 	}
@@ -148,6 +151,9 @@ func decodeMessage(b []byte) (message, error) {
 	}
 	r.Wait, r.Want, r.Width = Wait(wait), int(want), int(width)
 	r.Yields, r.Wary, r.Jumps, r.Seen = flags&1 != 0, flags&2 != 0, flags&4 != 0, raftlog.Index(seen)
+	if m.op == opUndo {
+		m.round, r.Seen = seen, 0
+	}
 	if r.Inherits = flags&8 != 0; flags&16 != 0 {
 		r.Only = d.owner()
 	}

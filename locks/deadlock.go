@@ -206,7 +206,7 @@ func (t *Table) Waits() (list []Blocked) {
 			continue
 		}
 		for e := range w.edges {
-			passing := !e.queued && w.lock.holders[w.lock.holding(e.to)].modes&conflicts[w.mode]&^setOf(StraightWrite, StraightRefer, Landing) == 0
+			passing := !e.queued && w.lock.holders[w.lock.holding(e.to)].modes&conflicts[w.mode]&^setOf(OptimisticWrite, OptimisticRefer, Landing) == 0
 			if !passing && len(list) < listMax {
 				list = append(list, Blocked{o.PID(), e.to.PID()})
 			}

@@ -24,9 +24,9 @@ func (it Item) gate() (g gate, weak bool) {
 		return g | readsGate, true
 	case RowShare, RowExclusive:
 		return g | writesGate, true
-	case ForKeyShare, StraightRefer:
+	case ForKeyShare, OptimisticRefer:
 		return g | parentsGate, true
-	case FreshKey, StraightWrite:
+	case FreshKey, OptimisticWrite:
 		return g | rowsGate, true
 	case Landing:
 		return g | landingGate, true

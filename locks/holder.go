@@ -198,7 +198,7 @@ func (h *Holder) ask(ctx context.Context, r Request) Grant {
 		}
 		if g.Outcome != Granted {
 			g.Missed = r.Items[min(g.at, len(r.Items)-1)]
-			h.undo(r.number, slices.DeleteFunc(slices.Clone(r.Items), h.Has))
+			h.undo(r.number, 0, slices.DeleteFunc(slices.Clone(r.Items), h.Has))
 			return g
 		}
 		if h.keep(&r, &g, recalls) {
@@ -277,21 +277,21 @@ func (h *Holder) Drop(n int, which func(Item) bool) {
 		return true
 	})
 	h.list = h.list[:n+len(kept)]
-	known := h.known
+	known, round := h.known, h.client.gates.number
 	h.client.mu.Unlock()
 	if slices.ContainsFunc(gone, func(it Item) bool { return it.Key.Scope == RowRange }) {
 		h.ranges = rangesAmong(h.list)
 	}
 	if known && len(gone) > 0 {
-		h.undo(0, gone)
+		h.undo(0, round, gone)
 	}
 }
 
-// undo tells the leader of locks that are given up, and of the request with a number, if any.
-func (h *Holder) undo(request uint64, items []Item) {
+// undo tells the leader of locks that are given up, and of the request with a number, if any. round is message.round.
+func (h *Holder) undo(request, round uint64, items []Item) {
 	for first := true; first || len(items) > 0; first = false {
 		n := min(len(items), itemsMax)
-		h.client.tell(&message{op: opUndo, owner: h.owner(), request: Request{Items: items[:n], number: request}})
+		h.client.tell(&message{op: opUndo, owner: h.owner(), round: round, request: Request{Items: items[:n], number: request}})
 		items = items[n:]
 	}
 }

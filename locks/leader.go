@@ -26,9 +26,10 @@ const (
 
 // leader is the part of a node that grants locks, for one term.
 type leader struct {
-	client *Client
-	term   raftlog.Term
-	table  *Table
+	client  *Client
+	term    raftlog.Term
+	table   *Table
+	handIns handIns
 	// turn holds a token while the nodes are told of the gates: one round at a time.
 	turn chan struct{}
 	// lasts ends when the node leads no more.
@@ -138,6 +139,7 @@ func (l *leader) take(m *message) {
 	case opRelease:
 		l.table.Release(m.owner, m.index)
 	case opUndo:
+		l.handIns.withdraw(m)
 		l.table.Undo(m.owner, m.request.number, m.request.Items)
 	case opOffer:
 		l.table.Offer(m.owner, m.offers)
@@ -183,6 +185,12 @@ func (l *leader) complete(r *Request, g *Grant) bool {
 		c.needed, g.unknown = now, max(g.unknown, c.since)
 		if of&landingGate != 0 { // not every writer waits for SIRead
 			g.committed = max(g.committed, l.client.peers.Written(uint32(of)))
+		}
+	}
+	for i := 0; r.Yields && i < len(r.Items); i++ { // The table knows nothing of the writes that pass an open gate.
+		relation := r.Items[i].Key.Relation
+		if c := l.closed[gate(relation)|rowsGate]; c == nil || !c.done {
+			g.unknown = max(g.unknown, l.client.peers.Written(relation))
 		}
 	}
 	g.unknown = max(g.unknown, l.began)
@@ -298,6 +306,8 @@ func (l *leader) round(nodes []string, fresh []gate, recall bool) {
 	ctx, done := context.WithTimeout(l.lasts, silentLimit)
 	defer done()
 	var calls sync.WaitGroup
+	l.handIns.begin(list.number)
+	defer l.handIns.begin(0)
 	failed := make([]string, len(nodes))
 	for i, id := range nodes {
 		calls.Go(func() {
@@ -335,11 +345,13 @@ func (l *leader) tellGates(ctx context.Context, id string, list gateList) (err e
 	var lost []uint64
 	l.hear(run)
 	l.releaseAll(func(o Owner) bool { return o.Node != run && nodeOf(o.Node) == id })
-	if was.silent {
-		lost = l.table.Readopt(held, was.since)
-	} else {
-		l.table.Adopt(held)
-	}
+	l.handIns.take(held, func(held []Held) {
+		if was.silent {
+			lost = l.table.Readopt(held, was.since)
+		} else {
+			l.table.Adopt(held)
+		}
+	})
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.nodes[id] = standing{lost: lost}

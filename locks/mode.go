@@ -25,11 +25,11 @@ const (
 	// FreshKey is ForUpdate of a unique key that a sequence or a random value has just given.
 	// Two transactions do not draw the same, so it is weak.
 	FreshKey
-	// StraightWrite locks all rows of a relation for a statement that goes straight to the log, and
-	// so does not know its rows. It excludes every lock of a row, but not its own kind.
-	StraightWrite
-	// StraightRefer is the same for the table that such a statement's foreign key refers to.
-	StraightRefer
+	// OptimisticWrite locks all rows of a relation for a write that locks no single ones, and that apply
+	// refuses after a conflict. It excludes every lock of a row, but not its own kind.
+	OptimisticWrite
+	// OptimisticRefer is the same for the table that such a statement's foreign key refers to.
+	OptimisticRefer
 	// Changed says of a row that its holder has updated or deleted it, and not only locked it. It is weak.
 	Changed
 	// AwaitChange waits for such a holder, as an INSERT does that finds its key in the row. Nobody keeps it.
@@ -117,9 +117,9 @@ var conflicts = func() (c [modes]modeSet) {
 		for other := range (c[m] & rowModes).all {
 			exclude(m.intention(), other)
 		}
-		exclude(StraightWrite, m, m.intention())
+		exclude(OptimisticWrite, m, m.intention())
 	}
-	exclude(StraightRefer, ForUpdate, intendUpdate)
+	exclude(OptimisticRefer, ForUpdate, intendUpdate)
 	exclude(FreshKey, ForUpdate, FreshKey)
 	exclude(AwaitChange, Changed, Claims)
 

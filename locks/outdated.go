@@ -34,13 +34,13 @@ func (t *Table) outdates(r *Request, at int, g *Grant) bool {
 
 // replaced returns the last commit of an owner who could delete a row or change its key.
 func (h *history) replaced(row Key) raftlog.Index {
-	return max(h.of(row).last(ForUpdate.bit()), h.of(row.allRows()).last(setOf(ForUpdate, StraightWrite)))
+	return max(h.of(row).last(ForUpdate.bit()), h.of(row.allRows()).last(setOf(ForUpdate, OptimisticWrite)))
 }
 
-// notePassed adds to the history the writes that have gone straight to the log while the gate of a relation's rows was
+// notePassed adds to the history the optimistic writes that have passed while the gate of a relation's rows was
 // open. The last of them was not after an entry.
 func (t *Table) notePassed(relation uint32, last raftlog.Index) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.history.note(Key{Relation: relation, Scope: AllRows}, StraightWrite.bit(), last)
+	t.history.note(Key{Relation: relation, Scope: AllRows}, OptimisticWrite.bit(), last)
 }

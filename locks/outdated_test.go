@@ -24,7 +24,7 @@ func TestWaryRequest(t *testing.T) {
 		"a row that it holds is replaced":     {forUpdate(1)[0], Request{Seen: 9, Wary: true}, Outdated},
 		"the busy row is replaced":            {forUpdate(2)[0], Request{Seen: 9, Wary: true}, Outdated},
 		"all rows were locked":                {OnAllRows(row(1).Relation, ForUpdate), Request{Seen: 9, Wary: true}, Outdated},
-		"a write has gone straight":           {OnAllRows(row(1).Relation, StraightWrite), Request{Seen: 9, Wary: true}, Outdated},
+		"an optimistic write has passed":      {OnAllRows(row(1).Relation, OptimisticWrite), Request{Seen: 9, Wary: true}, Outdated},
 		"another row is replaced":             {forUpdate(3)[0], Request{Seen: 9, Wary: true}, Granted},
 		"the row has kept its key":            {Item{Key: row(2), Mode: ForNoKeyUpdate}, Request{Seen: 9, Wary: true}, Granted},
 		"it has seen the commit":              {forUpdate(2)[0], Request{Seen: 10, Wary: true}, Granted},

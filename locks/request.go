@@ -75,9 +75,9 @@ func OnLeaving(relation uint32, row int64) Item {
 	return Item{Key: Key{Relation: relation, Scope: Leaving, Row: row}, Mode: ShareUpdateExclusive}
 }
 
-// AgainstStraight keeps the writes to a table from going straight to the log, where they would pass locks that
+// AgainstOptimistic keeps the writes to a table from being optimistic, since they would pass locks that
 // are weak themselves. It shares a row that is not there.
-func AgainstStraight(relation uint32) Item { return OnRow(relation, math.MinInt64, ForShare) }
+func AgainstOptimistic(relation uint32) Item { return OnRow(relation, math.MinInt64, ForShare) }
 
 // OnTables are the locks of tables, by OID: those who take locks in one order wait in no circle.
 func OnTables(relations []uint32, m Mode) []Item {
@@ -112,7 +112,7 @@ type Request struct {
 	// Want, with Skip, is how many rows are enough: after so many, each of Width
 	// items, the others are not tried. 0 is all.
 	Want, Width int
-	// Yields tells that the locks leave the gate of rows open, so that a statement which goes straight to the log
+	// Yields tells that the locks leave the gate of rows open, so that a holder of OptimisticWrite
 	// may overtake their owner. It is for such statements themselves while a gate is closed, which
 	// would otherwise keep it closed for each other for ever.
 	Yields bool

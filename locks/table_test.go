@@ -254,7 +254,7 @@ func TestNewerThan(t *testing.T) {
 	commit(12, 70, Item{Key: row(5), Mode: ForNoKeyUpdate})
 	needs(13, 0, Item{Key: row(5), Mode: ForKeyShare})
 	needs(14, 60, Item{Key: row(4), Mode: ForUpdate})
-	commit(15, 80, OnAllRows(16384, StraightWrite))
+	commit(15, 80, OnAllRows(16384, OptimisticWrite))
 	needs(16, 80, Item{Key: row(6), Mode: ForShare})
 }
 

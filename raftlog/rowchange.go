@@ -73,10 +73,7 @@ func (c *RowChange) operation() Operation {
 	values := make([]string, len(c.New))
 	switch c.Action {
 	case Insert:
-		for i := range values {
-			values[i] = "?" + strconv.Itoa(i+1)
-		}
-		op.SQL = "INSERT INTO " + table + " AS changed(" + strings.Join(c.New, ", ") + ") VALUES (" + strings.Join(values, ", ") + ")"
+		op.SQL = c.InsertAdding(-1, "")
 		return op
 	case Update:
 		for i, column := range c.New {
@@ -92,6 +89,22 @@ func (c *RowChange) operation() Operation {
 	}
 	op.SQL += " WHERE rowid = " + key + " AND " + c.Hash.SQL(c.Old) + " = ?2"
 	return op
+}
+
+// InsertAdding returns the statement of an Insert that adds a term of SQL to the parameter of the column with a number, or with -1 to none.
+func (c *RowChange) InsertAdding(column int, term string) string {
+	sql := strconv.AppendUint(append(make([]byte, 0, 256), "INSERT INTO t"...), uint64(c.Relation), 10)
+	sql = append(sql, " AS changed("+strings.Join(c.New, ", ")+") VALUES ("...)
+	for i := range c.New {
+		if i > 0 {
+			sql = append(sql, ", "...)
+		}
+		sql = strconv.AppendInt(append(sql, '?'), int64(i+1), 10)
+		if i == column {
+			sql = append(sql, " + "+term...)
+		}
+	}
+	return string(append(sql, ')'))
 }
 
 // ForUpdate is RowChange.ForUpdate, and false for an operation that has no RowChange.

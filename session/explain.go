@@ -35,9 +35,6 @@ func (s *Session) explain(ctx context.Context, p *portal) error {
 		return err
 	}
 	way := s.client.Way(inner.Plan)
-	if err := s.client.ByExecutor(ctx, &inner.Portal); err != nil {
-		return err
-	}
 	e, err := s.explanation(ctx, inner, p.Plan.Raw.Stmt.(*ast.ExplainStmt).Options, report.Generic)
 	if err != nil {
 		return err

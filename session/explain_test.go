@@ -15,7 +15,7 @@ func TestExplainVerbose(t *testing.T) {
 		for _, c := range []struct{ sql, want string }{
 			{"CREATE TABLE t(a int PRIMARY KEY, b text)", ""},
 			{"EXPLAIN (VERBOSE) SELECT b FROM t WHERE a = 1", "Effects: reads|Way: the newest state"},
-			{"EXPLAIN (VERBOSE) INSERT INTO t VALUES (1, 'x')", "Effects: inserts|Way: the log"},
+			{"EXPLAIN (VERBOSE) INSERT INTO t VALUES (1, 'x')", "Effects: inserts|Way: the executor and the write buffer, then the log; optimistic"},
 			{"EXPLAIN (VERBOSE) UPDATE t SET b = 'currval'", "Effects: updates|Way: the executor and the write buffer, then the log"},
 			{"EXPLAIN (VERBOSE) SELECT pg_notify('a', b), pg_current_xact_id() FROM t", "Effects: reads, asks for the transaction's id, notifies|Way: the write buffer, then the log"},
 			{"BEGIN ISOLATION LEVEL REPEATABLE READ", ""},

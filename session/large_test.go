@@ -224,7 +224,7 @@ func TestReplacementOfYieldingWritesLosesNothing(t *testing.T) {
 		block, other := c.Nodes[0].Connect(), c.Nodes[0].Connect()
 		must(t, other, "CREATE TABLE gate (id int PRIMARY KEY); INSERT INTO gate VALUES (1); UPDATE t SET n = 0")
 		must(t, block, "BEGIN; SELECT FROM gate FOR UPDATE")
-		time.Sleep(time.Minute) // Writes to t go straight to the log again.
+		time.Sleep(time.Minute) // Writes to t are optimistic again.
 		var writes strings.Builder
 		for id := 1; id <= 300; id++ {
 			fmt.Fprintf(&writes, "UPDATE t SET n = n + 1 WHERE id = %d;", id)

@@ -3,7 +3,6 @@ package session
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"polyreme/pgsql/plan"
@@ -152,7 +151,7 @@ func (s *Session) answer(p *portal, result *raftlog.StatementResult, r *pgwire.R
 		}
 		n++
 	}
-	if unasked || slices.ContainsFunc(p.Plan.Ops, func(op plan.Op) bool { return op.Counts }) {
+	if unasked {
 		n = result.Changed
 	}
 	s.complete(p, n, r)

@@ -79,19 +79,3 @@ func (r *Reader) ImageColumns(table string) (columns []string, tied []bool, err 
 	}
 	return layout.Columns, tied, nil
 }
-
-// KeyScans tells by which trees a simple write finds its row. It knows nothing where the state lacks the table.
-func (r *Reader) KeyScans(sql string) *Usage {
-	u := new(Usage)
-	stmt, err := r.Conn.Prepare(sql)
-	if err != nil {
-		return u
-	}
-	defer stmt.Close()
-	for _, scan := range stmt.Scans() {
-		if scan.Kind == sqlite.ByKey {
-			u.Scans = append(u.Scans, sqlite.Scan{Tree: scan.Tree, Kind: scan.Kind, Rows: 1})
-		}
-	}
-	return u
-}

@@ -137,6 +137,8 @@ type Client struct {
 
 	locks *locks.Holder
 	waits int // how often it has waited for others' locks
+	// weakLocks has those of an optimistic attempt. They end with that attempt, also for a leader that hears of them late.
+	weakLocks *locks.Holder
 	// admitted has what the earlier holders of its table locks did. lockedAt is the same for each table
 	// that it keeps writers from.
 	admitted raftlog.Index
@@ -179,7 +181,7 @@ func NewClient(node *Node, host Host, pid uint32, state *settings.State, listene
 		locks: node.Locks.NewHolder(pid), lockedAt: map[uint32]lockedTable{}, drawn: sessionValues{values: map[uint32]int64{}},
 	}
 	c.ctids = map[uint32]raftlog.Index{}
-	c.buffers.NewBuffer = c.newBuffer
+	c.buffers.NewBuffer, c.weakLocks = c.newBuffer, node.Locks.NewHolder(pid)
 	c.use, c.locals.pins = c.usage.Use, node.Locks.NewHolder(pid)
 	c.advisory = advisorylock.Session{Client: advisoryClient{c}, Holders: node.Advisory, PID: int64(pid)}
 	return c

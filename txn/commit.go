@@ -89,6 +89,8 @@ func (t *Transaction) logChanges(ctx context.Context) error {
 			result, err = t.send(ctx)
 		}
 		switch {
+		case err == nil && t.attempt.optimistic:
+			return t.attempt.conclude(&result)
 		case err != nil, result.Status == raftlog.Applied:
 			return err
 		case result.Status == raftlog.Held:
@@ -133,12 +135,16 @@ func (t *Transaction) beforeEntry(ctx context.Context) error {
 	if err := t.replaceTables(ctx); err != nil {
 		return err
 	}
-	return t.lockForCommit(ctx)
+	if t.changes.TrustsLocks && t.attempt.optimistic {
+		return t.attempt.needLocks()
+	} else if t.attempt.optimistic { // It has taken these locks first.
+		return nil
+	}
+	return t.lockForCommit(ctx, t.changes.Written())
 }
 
 // lockForCommit waits for large commits that are replacing one of the written tables, and for SERIALIZABLE readers of these tables.
-func (t *Transaction) lockForCommit(ctx context.Context) error {
-	tables := t.changes.Written()
+func (t *Transaction) lockForCommit(ctx context.Context, tables []uint32) error {
 	if err := t.lockCommitting(ctx, tables...); err != nil {
 		return err
 	}
@@ -165,7 +171,7 @@ func (t *Transaction) followNewest(ctx context.Context) error {
 // explainConflict finds out why the log has refused the rows of the transaction: a key that somebody took
 // without a lock is a violation like any other.
 func (t *Transaction) explainConflict(ctx context.Context, result *raftlog.Result) error {
-	if t.yields { // Its statements run again.
+	if t.attempt.yields { // Its statements run again.
 		return t.refusal(result)
 	}
 	err := t.followNewest(ctx)

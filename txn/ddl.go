@@ -38,7 +38,7 @@ type definition struct {
 
 // logStatement begins what the log has of a statement whose operations it runs.
 func (t *Transaction) logStatement(p *Portal) *changeset.Statement {
-	st := &changeset.Statement{Plan: p.Plan, Params: p.Params, Sets: p.sets, Settings: t.settings}
+	st := &changeset.Statement{Plan: p.Plan, Params: p.Params, Settings: t.settings}
 	if p.Plan.Target != 0 {
 		st.Tables = []uint32{p.Plan.Target}
 	}

@@ -36,8 +36,8 @@
 // DDL is an edit of the catalog in memory, which later statements and COMMIT lay over the newest catalog (schema.go). Queries of the
 // executor validate and rewrite its tables, once (ddl.go). Package catalogrows shows the edits to queries of the system catalogs.
 //
-// Outside of a block, a write that names its rows by key or VALUES and fires no trigger takes another way, and so does DDL that reads no
-// rows: its statement goes straight to the log, and runs on every node (straight.go).
+// Outside of a block, a write that names its rows by key or VALUES and fires no trigger waits for the end of its transaction (held.go). It then
+// runs without the locks of steps 4 and 6, and relies on the conditions of its entry. If apply refuses that entry, the write runs again (attempt.go).
 //
 // The buffer of a large transaction goes on in temporary files. Its COMMIT sends the tables that it has changed much ahead of the entry,
 // whole (replace.go), and of other tables the changed rows (patch.go). Both travel by package bulk, as the keys of new indexes do.

@@ -6,9 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -28,7 +26,7 @@ func (t *Transaction) send(ctx context.Context) (result raftlog.Result, err erro
 	}
 	if result.Status = statusOf(&result); result.Status == raftlog.Applied {
 		t.committed = t.decided
-	} else if result.Status == raftlog.Conflict || result.Status == raftlog.Failed && t.yields {
+	} else if result.Status == raftlog.Conflict {
 		t.releaseXact() // the log has its outcome
 		t.xact = 0
 	}
@@ -71,9 +69,7 @@ func (t *Transaction) proposeUnderLocks(ctx context.Context) (result raftlog.Res
 		if len(t.locks.Items()) > 0 && t.changes.Writes() {
 			e.Unchanged = append(e.Unchanged, standing)
 		}
-		if len(t.held) > 0 && e.SizeMax() > raftlog.EntryBytesMax { // statements cannot be split, but the rows that they change can
-			result = raftlog.Result{Status: raftlog.TooCostly}
-		} else if result, err = t.propose(t.proposingContext(ctx), e); err != nil {
+		if result, err = t.propose(t.proposingContext(ctx), e); err != nil {
 			return result, err
 		}
 		if result.Status != raftlog.Applied {
@@ -83,6 +79,9 @@ func (t *Transaction) proposeUnderLocks(ctx context.Context) (result raftlog.Res
 			return result, err
 		}
 		t.node.Locks.Rejoin(ctx)
+		if t.attempt.optimistic { // A block may have got its rows meanwhile.
+			return result, errRefused
+		}
 	}
 	return result, errLocksLost
 }
@@ -93,7 +92,7 @@ func (t *Transaction) entry(ctx context.Context, overflow *bulk.Overflow) (_ *ra
 	if !s.Writes() {
 		return &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: t.ending}, nil
 	}
-	e := &raftlog.Entry{Moment: t.moment, Writes: s.Written(), ChangesSchema: t.changesSchema() || s.Replaced != nil, Rehearsed: t.hasRun}
+	e := &raftlog.Entry{Moment: t.moment, Writes: s.Written(), ChangesSchema: t.changesSchema() || s.Replaced != nil, Rehearsed: true}
 	if e.Dirties, e.Costly = t.cost(); t.hasRun {
 		if err := t.checkLockedNames(ctx); err != nil {
 			return nil, err
@@ -103,20 +102,11 @@ func (t *Transaction) entry(ctx context.Context, overflow *bulk.Overflow) (_ *ra
 	if !t.isPrepared() {
 		e.Unchanged = append(e.Unchanged, t.readConditions()...)
 	}
-	effects := s.Effects()
-	if effects.Has(effect.AsksXact) {
-		if _, err := t.assignXact(ctx); err != nil {
-			return nil, err
-		}
-	}
 	e.Xact, e.Dependencies = t.xact, s.Dependencies()
 	asksSettings := func(st *changeset.Statement) bool { return st.Plan.Effects.Has(effect.AsksSettings) }
 	e.Settings = t.entrySettings(t.firstSettings(), slices.ContainsFunc(s.Statements, asksSettings))
 	e.Note = t.note(ctx)
-	if effects.Has(effect.AsksDrawn) {
-		e.Drawn, e.LastDrawn = t.drawn.list(), t.drawn.last
-	}
-	if effects.Has(effect.Notifies) {
+	if s.Notifies() {
 		e.Sender = t.pid
 	}
 	if !t.keepsLocks {
@@ -133,6 +123,7 @@ func (t *Transaction) entry(ctx context.Context, overflow *bulk.Overflow) (_ *ra
 	if err != nil {
 		return nil, err
 	}
+	t.attempt.complete(e)
 	changeset.AllowSteps(e)
 	e.Operations = append(e.Operations, t.sequencePositions(last)...)
 	after, err := t.onCommit(ctx, last)
@@ -158,6 +149,9 @@ func (t *Transaction) packing(ctx context.Context, overflow *bulk.Overflow) chan
 		if t.isPrepared() {
 			return raftlog.Operation{}, sqlfsm.ErrTooLargeToPrepare
 		}
+		if err := t.attempt.needLocks(); err != nil {
+			return raftlog.Operation{}, err
+		}
 		return overflow.Add(ctx, op, settings, follows)
 	}
 	return p
@@ -176,7 +170,7 @@ func (t *Transaction) lockConditions() (conditions []raftlog.Condition) {
 			conditions = append(conditions, raftlog.Condition{Relation: it.Key.Relation, Index: t.lockedAt[it.Key.Relation].index})
 		}
 	}
-	if t.trustsLocks {
+	if t.changes.TrustsLocks {
 		conditions = append(conditions, t.standing)
 	}
 	return append(conditions, t.changes.Conditions()...)
@@ -227,27 +221,17 @@ func (t *Transaction) cost() (dirties int64, costly bool) {
 func (t *Transaction) spareValues(ctx context.Context, statement int, changesSchema bool) []raftlog.Operation {
 	t.node.Values.End(&t.drawn.statement)
 	sequences := t.drewMany
-	straight := slices.ContainsFunc(t.held, func(w heldWrite) bool { return w.portal.Plan.Effects.Has(effect.Draws) })
-	if sequences == nil && !straight && !changesSchema || t.isPrepared() {
+	if oid := t.attempt.placeholders.Sequence(); oid != 0 {
+		sequences = append(sequences, oid)
+	}
+	if sequences == nil && !changesSchema || t.isPrepared() {
 		return nil
 	}
 	back := t.node.Values.Spare(ctx, func(oid uint32) bool {
-		_, drew := t.drawn.values[oid]
-		return changesSchema || slices.Contains(sequences, oid) || straight && (drew || t.fillsFrom(oid))
+		return changesSchema || slices.Contains(sequences, oid)
 	})
 	for i := range back {
 		back[i].Statement = statement
 	}
 	return back
-}
-
-// fillsFrom tells whether a held write is to a table that owns a sequence.
-func (t *Transaction) fillsFrom(sequence uint32) bool {
-	return slices.ContainsFunc(t.held, func(w heldWrite) bool {
-		p := w.portal.Plan
-		table := p.Catalog.RelationByOID(p.Target)
-		return p.Kind != plan.Schema && p.Target != 0 && slices.ContainsFunc(table.Columns, func(c *catalog.Column) bool {
-			return c.OwnedSequence == sequence || p.Catalog.IdentitySequence(table, c) == sequence
-		})
-	})
 }

@@ -25,7 +25,8 @@ import (
 //
 // The client must see nothing that is not committed. So an heir is told only that its UPDATE has changed one row, and may go on only with
 // other writes by key that show no values, and with COMMIT. Before any other statement, and before any other outcome of that
-// UPDATE, the transaction waits for the end of the one from which it has inherited (confirm).
+// UPDATE, the transaction waits for the end of the one from which it has inherited (confirm). An UPDATE that is a transaction of its own may
+// have RETURNING, since its client is answered after the commit.
 //
 // The heir's entry has the inherited values as its condition. Where the first transaction has failed after all, the heir finds that out
 // by the log's refusal or when it confirms. Its UPDATE then runs again on the true row, and the client notices nothing if that
@@ -62,7 +63,7 @@ func (h *hotRows) undo() {
 
 // handsOver tells whether the transaction may offer and inherit rows.
 func (t *Transaction) handsOver() bool {
-	return !t.oneSnapshot() && !t.yields && !t.changesSchema() && t.writes <= handOverWritesMax
+	return !t.oneSnapshot() && !t.changesSchema() && t.writes <= handOverWritesMax
 }
 
 // showsNoValues tells whether a write finds its rows by their keys, and tells its client only their number.
@@ -71,7 +72,8 @@ func showsNoValues(p *plans.Plan) bool { return p.SelfContained && p.GoesByLocks
 // mayInherit tells whether an UPDATE by key that is about to run may inherit its row. No query may be open that would see the values, and
 // a transaction that can restart would keep the lock without them.
 func (t *Transaction) mayInherit(p *plans.Plan) bool {
-	return t.handsOver() && !t.restarts() && t.current == nil && len(t.open) == 0 && showsNoValues(p) && p.Catalog.RelationByOID(p.Target).Versioned
+	return t.handsOver() && !t.restarts() && t.current == nil && len(t.open) == 0 && (showsNoValues(p) || t.attempt.isLone()) &&
+		p.Catalog.RelationByOID(p.Target).Versioned
 }
 
 // errInherited ends the first run of an UPDATE whose lock has come with newer values than its state has.
@@ -249,6 +251,9 @@ func (t *Transaction) updateAgain(ctx context.Context, from *inheritance) error 
 		return rowlocks.ErrUpdated()
 	} else if err != nil {
 		return err
+	}
+	if t.attempt.isLone() {
+		t.attempt.results[0] = result
 	}
 	return t.inspectAgain(ctx)
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/spill"
 )
@@ -14,10 +13,9 @@ import (
 // Load takes the rows of a COPY FROM. They wait in a temporary file, so that a slow client holds no state and no
 // lock of a row, and are the parameters of one write in the end.
 type Load struct {
-	client  *Client
-	portal  *Portal
-	record  []byte
-	batches int
+	client *Client
+	portal *Portal
+	record []byte
 }
 
 // copied are such rows, in batches. Each is its number of rows as a uvarint, and their values.
@@ -29,7 +27,7 @@ type copied struct {
 // Load begins to take the rows of p, which is admitted. The caller must call Close at the end.
 func (c *Client) Load(p *Portal) *Load {
 	c.audit(p)
-	p.Params, p.sets, p.copied = nil, 0, copied{batches: c.ownSpace().NewSpool(c.rowsBytes())}
+	p.Params, p.copied = nil, copied{batches: c.ownSpace().NewSpool(c.rowsBytes())}
 	return &Load{client: c, portal: p}
 }
 
@@ -37,7 +35,6 @@ func (c *Client) Load(p *Portal) *Load {
 func (l *Load) Add(values []types.Value, rows int) error {
 	c := &l.portal.copied
 	c.rows, c.columns = c.rows+rows, len(values)/rows
-	l.batches++
 	l.record = raftlog.AppendValues(binary.AppendUvarint(l.record[:0], uint64(rows)), values)
 	return c.batches.Append(l.record)
 }
@@ -55,27 +52,8 @@ func (l *Load) Finish(ctx context.Context) (skipped int64, err error) {
 	if p.copied.rows == 0 && p.Plan.SelfContained {
 		return 0, nil
 	}
-	rows := p.copied.rows
-	if l.batches == 1 && p.Plan.SelfContained && l.client.tx == nil { // so few may go straight to the log
-		if err := p.Copied(func(values []types.Value, rows int) error { p.Params, p.sets = values, rows; return nil }); err != nil {
-			return 0, err
-		}
-		p.copied.rows = 0
-	}
 	result, _, err := l.client.Write(ctx, p, true, nil)
-	if p.copied.rows < rows && err != nil && ofOneRow(pgerr.From(err)) && pgerr.From(err).Row == 0 { // the log does not tell which
-		p.Params, p.sets, p.copied.rows = nil, 0, rows
-		result, _, err = l.client.Write(ctx, p, true, nil)
-	}
-	if p.Plan.Modify == nil {
-		return 0, err
-	}
-	return int64(rows) - result.Changed, err
-}
-
-// ofOneRow tells whether a constraint has failed that is tested as each row arrives.
-func ofOneRow(e *pgerr.Error) bool {
-	return e.Code == pgerr.NotNullViolation || e.Code == pgerr.CheckViolation || e.Code == pgerr.UniqueViolation
+	return int64(p.copied.rows) - result.Changed, err
 }
 
 // Line is the number of the row of a COPY FROM that the executor is at, or 0.

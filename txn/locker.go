@@ -28,8 +28,8 @@ import (
 // the query computes them again from their newest versions, as in PostgreSQL. A transaction that keeps one state fails.
 
 // prepareLocks comes before a statement that locks rows takes its state. The writers of tables that it reads FOR KEY SHARE have to ask for
-// the locks of their rows from now on. Those of foreign keys need not: who may take a key away that others refer to never goes straight
-// to the log.
+// the locks of their rows from now on. Those of foreign keys need not: who may take a key away that others refer to is never
+// optimistic.
 func (t *Transaction) prepareLocks(ctx context.Context, p *plans.Plan) error {
 	var items []locks.Item
 	for _, l := range p.Locks {
@@ -37,7 +37,7 @@ func (t *Transaction) prepareLocks(ctx context.Context, p *plans.Plan) error {
 			return t.CheckWritable("SELECT " + l.Strength.String())
 		}
 		if l.Strength == ast.ForKeyShare && t.shares(p, l.Relation) {
-			items = append(items, locks.AgainstStraight(l.Relation))
+			items = append(items, locks.AgainstOptimistic(l.Relation))
 		}
 	}
 	if items == nil {
@@ -431,7 +431,7 @@ func (t *Transaction) keepLocked(ctx context.Context, p *Portal, rows []rowlocks
 	if len(kept) == 0 {
 		return nil
 	} else if t.changes.ExpectedBytes() > t.ledgerBytes() && (!t.comparesReads() || len(t.savepoints) == 0) {
-		t.trustsLocks = true
+		t.changes.TrustsLocks = true
 		return nil
 	}
 	return t.expectRows(ctx, p.Plan, kept, stale)

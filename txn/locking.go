@@ -91,7 +91,7 @@ func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.It
 	if err := c.lockBehindSnapshot(ctx, p.Plan, items); err != nil {
 		return err
 	}
-	if c.ranDDL() && (p.Plan.AsStatement() || c.waits != waits) {
+	if !c.Shares() && (p.Plan.AsStatement() || c.waits != waits) {
 		if err := c.tx.followOthers(ctx); err != nil {
 			return err
 		}
@@ -186,7 +186,7 @@ type lockedTable struct {
 // lockRows takes the locks of rows and keys, and has later statements see what the last holders committed. At REPEATABLE READ it fails
 // if others have updated or replaced one of the rows since the snapshot, even with equal values.
 func (t *Transaction) lockRows(ctx context.Context, r locks.Request) (locks.Grant, error) {
-	r.Patience, r.Yields = t.settings.CommitTimeout, t.yields
+	r.Patience, r.Yields = t.settings.CommitTimeout, t.attempt.yields
 	g, err := t.requestUnchanged(ctx, r)
 	if g.Inherited == nil { // An heir has the row without waiting for that state.
 		t.index = max(t.index, t.lastHeld(g))

@@ -60,15 +60,6 @@ func (c *Client) propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result,
 		}
 	}
 	c.index, c.decided = max(c.index, index), index
-	if !e.Rehearsed { // else the session knows what it has drawn
-		for _, d := range result.Draws {
-			c.drawn.values[d.Sequence] = d.Value
-			c.node.Values.Forget(d.Sequence)
-		}
-		if c.drawn.last = cmp.Or(result.LastDrawn, c.drawn.last); c.node.Catalogs.Sequence(c.drawn.last) != nil {
-			c.drawn.shared = c.drawn.last
-		}
-	}
 	return result, nil
 }
 
@@ -139,24 +130,27 @@ func (c *Client) freshen(ctx context.Context) error {
 
 // reach waits until this node is as new as the session's consistency level asks, for a query.
 func (c *Client) reach(ctx context.Context, in raftlog.Interest) error {
-	log := c.node.Log
+	log, consistency := c.node.Log, c.settings.ReadConsistency
+	if c.tx != nil && c.tx.attempt.writes != nil { // The setting is about what a client reads, and not about such writes.
+		consistency = settings.Linearizable
+	}
 	var needed raftlog.Index
 	var err error
 	switch {
 	case c.asked == askedOnce:
 	case c.asked == askOnce && in != raftlog.Interest{}:
 		return c.reach(ctx, raftlog.Interest{})
-	case c.settings.ReadConsistency == settings.Linearizable && !c.settings.QuorumReads:
+	case consistency == settings.Linearizable && !c.settings.QuorumReads:
 		needed, err = log.ReadIndexByLease(ctx, in)
-	case c.settings.ReadConsistency == settings.Linearizable:
+	case consistency == settings.Linearizable:
 		needed, err = log.ReadIndex(ctx)
-	case c.settings.ReadConsistency == settings.Bounded:
+	case consistency == settings.Bounded:
 		needed, err = log.ReadIndexWithin(ctx, c.settings.MaxStaleness)
 	}
 	if err != nil {
 		return err
 	}
-	if c.settings.ReadConsistency != settings.Linearizable && c.asked != askedOnce {
+	if consistency != settings.Linearizable && c.asked != askedOnce {
 		needed = max(needed, c.node.Store.AppliedIndex())
 	}
 	if c.asked == askOnce {

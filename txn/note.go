@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
 	"polyreme/txn/changeset"
@@ -27,13 +26,8 @@ func (t *Transaction) note(ctx context.Context) []byte {
 		for ; len(tallies) > 0 && tallies[0].After <= i; tallies = tallies[1:] {
 			noteRows(&n, tallies[0])
 		}
-		switch {
-		case st.Plan.Temporary:
-		case st.Plan.Kind == plan.Schema || st.Plan.Target == 0:
+		if !st.Plan.Temporary {
 			deed(&n, t.host.Redacted(st.Plan), "")
-		default:
-			d := deed(&n, st.Plan.Command(), tableName(st.Plan.Catalog.RelationByOID(st.Plan.Target)))
-			d.Statements = append(d.Statements, st.Number)
 		}
 	}
 	for _, tally := range tallies {

@@ -39,9 +39,6 @@ func (c *Client) Catalog(ctx context.Context) (*catalog.Catalog, error) {
 // transaction has not changed the schema.
 func (c *Client) Shares() bool { return c.tx == nil || c.tx.schema() == nil }
 
-// ranDDL tells whether the client's transaction has changed the schema by DDL that is not just held.
-func (c *Client) ranDDL() bool { return !c.Shares() && c.tx.hasRun }
-
 // Meaning tells what names and constants mean now. A prepared statement keeps the
 // settings that its constants were read under, as in PostgreSQL.
 func (c *Client) Meaning(literals *settings.State) plans.Meaning {
@@ -74,7 +71,7 @@ func (c *Client) Plan(ctx context.Context, raw ast.RawStmt, text string, params 
 			return nil, err
 		}
 	}
-	return c.planWith(ctx, raw, text, params, plans.Circumstances{Catalog: cat, Literals: literals, ByExecutor: !c.mayGoStraight()})
+	return c.planWith(ctx, raw, text, params, plans.Circumstances{Catalog: cat, Literals: literals})
 }
 
 // planWith is Plan under some circumstances.
@@ -85,7 +82,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 		declared[i] = types.OID(oid)
 	}
 	options, drawn := c.optionsOf(ctx, cat, literals), c.oids
-	options.ParamTypes, options.ByExecutor, options.Families = declared, under.ByExecutor, under.Families
+	options.ParamTypes, options.Families = declared, under.Families
 	options.Gone, options.RoleOID = under.Gone, under.RoleOID
 	var named []uint32
 	options.Named = func(r *catalog.Relation) {
@@ -121,7 +118,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 	p.OIDs = catalog.OIDs{Next: drawn.Next, End: c.oids.Next}
 	p.Private = c.tx != nil && c.tx.schema() == cat.Replicated()
 	p.Meaning, p.Settings, p.Literals = c.Meaning(literals), c.settings, literals
-	p.ByExecutor, p.Families, p.Gone, p.Replica, p.RoleOID = under.ByExecutor, under.Families, under.Gone, under.Replica, under.RoleOID
+	p.Families, p.Gone, p.Replica, p.RoleOID = under.Families, under.Gone, under.Replica, under.RoleOID
 	c.notePlan(p)
 	return p, nil
 }
@@ -217,10 +214,7 @@ func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*ca
 // followOthers lays the DDL of the transaction over the newest catalog of this node.
 func (t *Transaction) followOthers(ctx context.Context) error {
 	newest, err := t.node.Catalogs.Newest(ctx)
-	if base := t.changes.Schema().Base; err != nil || base != nil && len(t.held) > 0 && base.Version == newest.Version {
-		return err
-	}
-	if err := t.Flush(ctx); err != nil {
+	if err != nil {
 		return err
 	}
 	return t.followCatalog(newest)

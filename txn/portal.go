@@ -33,8 +33,7 @@ type Portal struct {
 	called bool   // Params has the results of the plan's Calls
 	newest bool   // Client.FollowDDL has seen it
 	rerun  bool   // its query runs again for SERIALIZABLE, and takes no locks
-	copied copied // the rows of COPY FROM, unless Params has them
-	sets   int    // how many it has then
+	copied copied // the rows of COPY FROM
 
 	line   int          // of these, see Line
 	byKey  *firstLook   // while a write by key runs on a state that may be older than the statement; else nil
@@ -74,7 +73,7 @@ func (p *Portal) Renew(next *plans.Plan) error {
 	if p.Fixed && !p.Plan.SameResult(next) {
 		return ErrPlanChanged()
 	}
-	if p.called && !p.Plan.SameCalls(next) || p.sets+p.copied.rows > 0 && !slices.Equal(p.Plan.Copy.Columns, next.Copy.Columns) {
+	if p.called && !p.Plan.SameCalls(next) || p.copied.rows > 0 && !slices.Equal(p.Plan.Copy.Columns, next.Copy.Columns) {
 		return errSchemaConflict()
 	}
 	if next.Statement != p.Plan.Statement {
@@ -125,3 +124,6 @@ func (c *Client) start(ctx context.Context, p *Portal, query *planner.Query, sou
 	rows.Catalog = p.Plan.Catalog
 	return rows
 }
+
+// namedRows is how many rows its write lists or names by their keys.
+func (p *Portal) namedRows() int { return max(p.Plan.NamedRows, p.copied.rows) }

@@ -52,7 +52,7 @@ func (c *Client) Threshold(bytes int64) int64 {
 
 // inspected runs a commit under the node's inspection, if there is one.
 func (t *Transaction) inspected(ctx context.Context, commit func(context.Context) error) error {
-	if t.node.Probes.Inspect == nil || !t.hasRun || t.isPrepared() {
+	if t.node.Probes.Inspect == nil || !t.hasRun || t.isPrepared() || t.attempt.placeholders != nil {
 		return commit(ctx)
 	}
 	if err := t.inspect(ctx); err != nil {

@@ -106,7 +106,7 @@ func (t *Transaction) query(ctx context.Context, p *Portal, v view, host exec.Ho
 		v.release()
 		return nil, err
 	}
-	if p.Plan.LocksRows() && !p.rerun {
+	if p.Plan.LocksRows() && !p.rerun && !t.attempt.optimistic {
 		host.Locker = &locker{tx: t, portal: p, view: v, writes: t.writes}
 	}
 	rows := t.start(ctx, p, planned, own.Source, host)

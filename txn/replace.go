@@ -37,6 +37,9 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	if err != nil || a.tables() == nil {
 		return err
 	}
+	if err := t.attempt.needLocks(); err != nil {
+		return err
+	}
 	if err := t.confirm(ctx); err != nil {
 		return err
 	}

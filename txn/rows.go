@@ -11,7 +11,6 @@ import (
 	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/tablewriter"
@@ -32,9 +31,6 @@ type Rowset struct {
 func (t *Transaction) Change(ctx context.Context, s Rowset, fill func(*tablewriter.Batch) error) ([]tablewriter.Change, error) {
 	defer t.aside()()
 	p := s.Portal
-	if table := s.Change.Relation; table.System && !table.OfLargeObjects() { // A view may lead there.
-		return nil, pgerr.Unsupported("this change of a system table is not supported")
-	}
 	host := t.newWriterHost(p)
 	if err := host.prepare(ctx); err != nil {
 		return nil, err

@@ -40,7 +40,7 @@ func (c *Client) FollowDDL(ctx context.Context, p *Portal) error {
 // followBefore comes before each statement of a transaction with DDL.
 func (c *Client) followBefore(ctx context.Context, p *Portal) error {
 	t := c.tx
-	if !c.ranDDL() || t.Failed() || p.Plan.ForPart > 0 || p.Plan.ControlsTransaction() {
+	if c.Shares() || t.Failed() || p.Plan.ForPart > 0 || p.Plan.ControlsTransaction() {
 		return nil
 	}
 	if err := c.reach(ctx, raftlog.OnlySchema); err != nil {

@@ -3,7 +3,6 @@ package txn
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"strconv"
 
@@ -35,15 +34,6 @@ type sessionValues struct {
 	index     raftlog.Index // Client.index when the statement last drew
 }
 
-// list are the values by sequence.
-func (v *sessionValues) list() []raftlog.Draw {
-	list := make([]raftlog.Draw, 0, len(v.values))
-	for _, oid := range slices.Sorted(maps.Keys(v.values)) {
-		list = append(list, raftlog.Draw{Sequence: oid, Value: v.values[oid]})
-	}
-	return list
-}
-
 // ForgetDrawn is DISCARD SEQUENCES.
 func (c *Client) ForgetDrawn() {
 	clear(c.drawn.values)
@@ -71,6 +61,9 @@ func (c *Client) giveBack(ctx context.Context, back []raftlog.Operation) {
 // lockSequence waits for a transaction that alters a sequence. Admit has done so where a constant names it.
 func (t *Transaction) lockSequence(oid uint32) error {
 	if it := locks.OnTable(oid, locks.RowExclusive); !t.locks.Has(it) {
+		if err := t.attempt.needLocks(); err != nil {
+			return err
+		}
 		return t.LockTables(t.Running(), []locks.Item{it}, locks.Block)
 	}
 	return nil
@@ -100,7 +93,7 @@ func (q drawing) private(oid uint32) (*local.Sequence, *catalog.Relation) {
 }
 
 // move has a sequence moved, unless the query has done so in its first run.
-func (q drawing) move(oid uint32, called bool, do func() (int64, error)) (int64, error) {
+func (q drawing) move(oid uint32, note func(oid uint32, value int64), do func() (int64, error)) (int64, error) {
 	t := q.tx
 	if t.current == nil {
 		return 0, errDrawsHere()
@@ -108,7 +101,7 @@ func (q drawing) move(oid uint32, called bool, do func() (int64, error)) (int64,
 	if value, done := t.current.drawn.Next(oid); done {
 		return value, nil
 	}
-	value, err := do()
+	value, err := t.attempt.once(oid, do)
 	if err != nil {
 		return 0, err
 	}
@@ -118,27 +111,28 @@ func (q drawing) move(oid uint32, called bool, do func() (int64, error)) (int64,
 	if t.comparesReads() && !t.current.plan.AsStatement() {
 		t.current.drawn.Add(oid, value)
 	}
-	if called {
-		t.drawn.values[oid] = value // whatever becomes of the transaction
-	}
+	note(oid, value)
 	return value, nil
 }
 
 func (q drawing) NextValue(oid uint32) (int64, error) {
-	return q.move(oid, true, func() (value int64, err error) {
+	if placeholders := q.tx.attempt.placeholders; placeholders != nil {
+		return placeholders.Next(), nil
+	}
+	return q.move(oid, q.tx.noteDrawn, func() (int64, error) {
 		if at, sequence := q.private(oid); at != nil {
-			value, err = at.Next(sequence)
-		} else {
-			value, err = q.tx.drawShared(oid)
+			return at.Next(sequence)
 		}
-		if err == nil {
-			q.drawn.last = oid
-		}
-		if err == nil && q.tx.sequences[oid] == nil {
-			q.drawn.shared = oid
-		}
-		return value, err
+		return q.tx.drawShared(oid)
 	})
+}
+
+// noteDrawn makes a result of nextval that of currval and lastval, whatever becomes of the transaction.
+func (t *Transaction) noteDrawn(oid uint32, value int64) {
+	t.drawn.values[oid], t.drawn.last = value, oid
+	if t.sequences[oid] == nil {
+		t.drawn.shared = oid
+	}
 }
 
 // drawShared gives the statement that runs the next value of a sequence that others draw from, too.
@@ -150,16 +144,24 @@ func (t *Transaction) drawShared(oid uint32) (int64, error) {
 		t.node.Values.End(&t.drawn.statement)
 		t.drawn.index = t.index
 	}
-	if run := t.current; !slices.Contains(run.drew, oid) {
-		run.drew = append(run.drew, oid)
-	} else if !slices.Contains(t.drewMany, oid) {
+	run, expected := t.current, 1
+	again := slices.Contains(run.drew, oid)
+	if !again {
+		run.drew, expected = append(run.drew, oid), max(run.plan.NamedRows, t.attempt.rowsDrawing(oid))
+	}
+	if (again || expected > 1) && !slices.Contains(t.drewMany, oid) {
 		t.drewMany = append(t.drewMany, oid)
 	}
-	return t.node.Values.Next(t.Running(), &t.drawn.statement, oid, t.settings.CommitTimeout)
+	return t.node.Values.Next(t.Running(), &t.drawn.statement, oid, expected, t.settings.CommitTimeout)
 }
 
 func (q drawing) SetValue(oid uint32, value int64, called bool) error {
-	_, err := q.move(oid, called, func() (int64, error) {
+	note := func(oid uint32, value int64) {
+		if called {
+			q.drawn.values[oid] = value
+		}
+	}
+	_, err := q.move(oid, note, func() (int64, error) {
 		if at, sequence := q.private(oid); at != nil {
 			return value, at.Set(sequence, value, called)
 		}

@@ -145,7 +145,7 @@ const simpleWork = 1 << 20
 
 // expectRow has the log read the row of a simple query again, and tells whether it will.
 func (t *Transaction) expectRow(ctx context.Context, p *Portal) (checked bool, err error) {
-	if !p.Plan.Simple || p.Plan.NamesLocal || !t.isStoredAsPlanned(p.Plan, p.Plan.ReadsRelations[0]) || t.changes.ExpectedBytes() > t.settings.WorkspaceBytes/16 {
+	if !p.Plan.ReadsOneRow() || p.Plan.NamesLocal || !t.isStoredAsPlanned(p.Plan, p.Plan.ReadsRelations[0]) || t.changes.ExpectedBytes() > t.settings.WorkspaceBytes/16 {
 		return false, nil
 	}
 	x := changeset.Expectation{Operation: p.Plan.Validated(p.Plan.RowSQL, p.Params), Plan: p.Plan, Settings: t.settings, Tables: p.Plan.ReadsRelations}

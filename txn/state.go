@@ -57,7 +57,7 @@ func (t *Transaction) newestState(ctx context.Context) (*state, error) {
 	}
 	s := t.stateOf(reader)
 	cat, err := t.catalogOf(s)
-	if err == nil && len(t.held) == 0 {
+	if err == nil {
 		err = t.followCatalog(cat)
 	}
 	if err != nil {

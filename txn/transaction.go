@@ -47,7 +47,8 @@ type Transaction struct {
 	changes    changeset.Set
 	begun      changeset.Mark // of the changes, when it began
 	savepoints []savepoint
-	held       []heldWrite  // the last statements of the changes, which have not run
+	held       []heldWrite  // that have not run
+	attempt    attempt      // at committing them
 	current    *execution   // that runs now, or nil
 	unwritten  []*Unwritten // of the statements that run, the outermost first
 	writes     int          // counts its statements that have changed rows
@@ -65,11 +66,9 @@ type Transaction struct {
 	state *state
 	open  []openQuery
 	// hasRun tells that it has had a state, the first of which was firstState. standing says that the node has kept its locks since.
-	hasRun     bool
-	firstState raftlog.Index
-	standing   raftlog.Condition
-	// trustsLocks tells that it has locked more rows than its entry can check.
-	trustsLocks bool
+	hasRun      bool
+	firstState  raftlog.Index
+	standing    raftlog.Condition
 	catalogRows catalogrows.Rows
 	awaitedRow  locks.Key // the last row that its write has waited for: FOR KEY SHARE, or while another had only locked it
 	reads       heldReads
@@ -78,7 +77,6 @@ type Transaction struct {
 	exports []*export // the snapshots that others may import
 
 	keepsLocks bool // its locks outlive it, for the next attempt at the same
-	yields     bool // locks.Request.Yields
 
 	listens       []notify.Change        // LISTEN and UNLISTEN, for its end
 	advisoryLocks []raftlog.AdvisoryLock // that it asked for, in order

@@ -7,7 +7,6 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/types"
@@ -101,7 +100,7 @@ func (t *Transaction) isPrepared() bool { return t.ending != nil }
 // endWith has the entry end with op, a raftlog.OpPrepare, if the transaction can be kept for later.
 func (t *Transaction) endWith(op raftlog.Operation) error {
 	switch {
-	case len(t.listens) > 0 || t.changes.Effects().Has(effect.Notifies):
+	case len(t.listens) > 0 || t.changes.Notifies():
 		return pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has executed LISTEN, UNLISTEN, or NOTIFY")
 	case t.changes.Emits():
 		return pgerr.Unsupported("cannot PREPARE a transaction that has emitted a message")

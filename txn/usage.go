@@ -6,14 +6,11 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/descriptor"
-	"polyreme/pgsql/effect"
 	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/types"
-	"polyreme/raftlog"
 	"polyreme/service/cumulative"
 	"polyreme/sqlfsm"
 	"polyreme/txn/changeset"
-	"polyreme/txn/plans"
 )
 
 // What a client counts for the cumulative statistics, and how large it finds relations
@@ -60,35 +57,6 @@ func (t *Transaction) countRows(usage *cumulative.Pending, commits bool) {
 			usage.Count(table, cumulative.Deleted, tally.Deleted)
 		}
 	}
-}
-
-// countStraight counts a write that has run in the log only.
-func (c *Client) countStraight(ctx context.Context, p *plans.Plan, result *raftlog.StatementResult) {
-	switch {
-	case p.Target == 0 || !p.Simple || c.settings.Uncounted:
-		return
-	case p.Upserts() || !p.Effects.Has(effect.Updates|effect.Deletes):
-		c.usage.Count(p.Target, cumulative.Inserted, result.Changed)
-		return
-	case p.Effects.Has(effect.Updates):
-		c.usage.Count(p.Target, cumulative.Updated, result.Changed)
-	default:
-		c.usage.Count(p.Target, cumulative.Deleted, result.Changed)
-	}
-	if p.Usage.Load() == nil {
-		p.Usage.Store(c.usageOf(ctx, p))
-	}
-	c.usage.Use(p.Usage.Load())
-}
-
-// usageOf tells how a simple write finds its row, as far as that is known.
-func (c *Client) usageOf(ctx context.Context, p *plans.Plan) *sqlfsm.Usage {
-	reader, err := c.node.Store.Reader(ctx)
-	if err != nil {
-		return new(sqlfsm.Usage)
-	}
-	defer reader.Release()
-	return reader.KeyScans(p.Ops[len(p.Ops)-1].SQL)
 }
 
 // relationSize is catalog.Functions.Size.

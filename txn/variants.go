@@ -67,41 +67,6 @@ func (c *Client) planQuery(ctx context.Context, p *plans.Plan, facts *distributi
 	return st.Planned, nil
 }
 
-// ByExecutor gives the portal of a simple write the plan by which the executor runs it.
-func (c *Client) ByExecutor(ctx context.Context, p *Portal) error {
-	if !p.Plan.SelfContained || p.Plan.Modify != nil {
-		return nil
-	}
-	return c.takeTwin(ctx, p)
-}
-
-// takeTwin gives the portal of a simple write the other of its two plans.
-func (c *Client) takeTwin(ctx context.Context, p *Portal) (err error) {
-	own := p.Plan
-	shared := own.Families == nil && own.Gone == nil // else it is for one run
-	var twin *plans.Plan
-	if shared {
-		if twin = own.Twin.Load(); twin != nil && twin.Fits(own.Catalog) {
-			return p.Renew(twin)
-		} else if twin != nil {
-			twin = twin.Carry(own.Catalog)
-		}
-	}
-	if twin == nil {
-		other := *own
-		other.ByExecutor = !own.ByExecutor
-		if twin, err = c.planAgain(ctx, &other, own.Catalog); err != nil {
-			return err
-		}
-		twin.Fingerprint = own.Fingerprint
-	}
-	if shared {
-		own.Twin.Store(twin)
-		twin.Twin.Store(own)
-	}
-	return p.Renew(twin)
-}
-
 // PlanFor plans a statement again, for some facts. Its names mean the same, and what it makes has the same OIDs.
 func (c *Client) PlanFor(ctx context.Context, was *plans.Plan, facts *distribution.Facts) (*plan.Statement, error) {
 	defer func(now *settings.State) { c.settings = now }(c.settings)
@@ -109,6 +74,6 @@ func (c *Client) PlanFor(ctx context.Context, was *plans.Plan, facts *distributi
 	options := c.optionsOf(ctx, was.Catalog, was.Literals)
 	oids := was.OIDs
 	options.ParamTypes, options.Facts, options.OIDs, options.Families, options.Gone = was.Params, facts, &oids, was.Families, was.Gone
-	options.SearchPath, options.ByExecutor = was.Path(), was.ByExecutor
+	options.SearchPath = was.Path()
 	return plan.Plan(was.Raw, was.Text, options)
 }

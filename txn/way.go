@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/raftlog"
 	"polyreme/txn/plans"
+	"polyreme/txn/tablewriter"
 )
 
 // way is how a statement runs. The package's doc has them as a table.
@@ -22,9 +23,9 @@ const (
 	readPinned               // on the state of the query that has called its function
 
 	// Writes.
-	writeStraight // held, and to the log with the end of the transaction
-	writeOwn      // in the transaction: DDL, and queries that draw or notify
-	writeModify   // there, by the executor
+	writeHeld   // with the end of the transaction, and without locks of rows if it can
+	writeOwn    // in the transaction: DDL, and queries that draw or notify
+	writeModify // there, by the executor
 )
 
 var wayNames = [...]string{
@@ -32,7 +33,8 @@ var wayNames = [...]string{
 	readValidated: "the transaction's write buffer; COMMIT compares the rows",
 	readLocked:    "the transaction's write buffer, with locks",
 	readPinned:    "the state of the calling query",
-	writeStraight: "the log", writeOwn: "the write buffer, then the log", writeModify: "the executor and the write buffer, then the log",
+	writeHeld:     "the executor and the write buffer, then the log; optimistic",
+	writeOwn:      "the write buffer, then the log", writeModify: "the executor and the write buffer, then the log",
 }
 
 // Way says which way a statement would take now.
@@ -40,7 +42,7 @@ func (c *Client) Way(p *plans.Plan) string {
 	if p.Modify == nil && (p.Kind == plan.Read || p.Kind == plan.Copy) {
 		return wayNames[c.queryWay(p)]
 	}
-	return wayNames[c.writeWay(p, true)]
+	return wayNames[c.writeWay(&Portal{Plan: p})]
 }
 
 // queryWay chooses the way of a query.
@@ -79,29 +81,29 @@ func (c *Client) readsPinned(p *plans.Plan) bool {
 	}
 }
 
-// writeWay chooses the way of a write. waits tells that the client can do without the answer until the
-// transaction ends.
-func (c *Client) writeWay(p *plans.Plan, waits bool) way {
-	switch seeded := p.Volatile && c.seeded.Begun(); { // only the session knows what random() gives next then
-	case waits && !seeded && goesStraight(p) && c.mayGoStraight():
-		return writeStraight
-	case p.Modify != nil || p.SelfContained:
+// writeWay chooses the way of a write whose client can do without the answer until the transaction ends.
+func (c *Client) writeWay(p *Portal) way {
+	switch {
+	case c.isUntouched() && c.mayHold(p):
+		return writeHeld
+	case p.Plan.Modify != nil:
 		return writeModify
 	}
 	return writeOwn
 }
 
-// mayGoStraight tells whether the client is outside of a block, and has neither read nor written in its transaction. It must have no
-// local relations, which a function could name by a text.
-func (c *Client) mayGoStraight() bool {
+// isUntouched tells whether the client is outside of a block, and has nothing in its transaction that a refused entry would spoil.
+func (c *Client) isUntouched() bool {
 	t := c.tx
-	return (t == nil || !t.Explicit() && !t.hasRun) && !c.localState().Relations().HasRelations()
+	return t == nil || !t.Explicit() && !t.hasRun && t.xact == 0 && !t.changes.Writes()
 }
 
-// goesStraight tells whether the log may run a write that has run nowhere before.
-func goesStraight(p *plans.Plan) bool {
-	return p.Simple && !p.KeysOff && !p.Effects.Has(effect.SequenceRows) ||
-		p.Modify == nil && p.AsStatement() && !p.IsLocal() && !p.NeedsRows()
+// mayHold tells whether a write may run later, more than once, and at READ COMMITTED.
+func (c *Client) mayHold(portal *Portal) bool {
+	p := portal.Plan
+	seeded := p.Volatile && c.seeded.Begun()
+	showsLevel := p.Effects.Has(effect.AsksSettings) && c.tx != nil && c.tx.oneSnapshot()
+	return p.SelfContained && !p.KeysOff && !p.NamesLocal && !seeded && !showsLevel && portal.namedRows() <= tablewriter.RowsMax
 }
 
 // validates tells whether the rows that a query returns must still be the same when the transaction

@@ -99,18 +99,11 @@ func (t *Transaction) write(ctx context.Context, p *Portal, hold func() Answer) 
 		return result, false, err
 	}
 
-	waits := hold != nil && p.copied.rows == 0
-	if p.Plan.Modify != nil && t.writeWay(p.Plan, waits) == writeStraight {
-		if err := t.takeTwin(ctx, p); err != nil {
-			return result, false, err
-		}
-	}
-	if t.writeWay(p.Plan, waits) == writeStraight { // the text may have turned out too long
-		if p.Plan.DoesNothing() && len(t.held) == 0 {
-			return result, false, nil
-		}
-		t.hold(p, hold())
+	if hold != nil && t.writeWay(p) == writeHeld {
+		t.held = append(t.held, heldWrite{p, hold()})
 		return result, true, nil
+	} else if p.Plan.DoesNothing() && t.isUntouched() {
+		return result, false, nil
 	}
 	if err := t.Flush(ctx); err != nil {
 		return result, false, err
@@ -128,9 +121,6 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 	if s, ok := p.Plan.Raw.Stmt.(*ast.NotifyStmt); ok { // it depends on no data
 		return result, t.notify(s.Channel, s.Payload)
 	}
-	if err := t.ByExecutor(ctx, p); err != nil {
-		return result, err
-	}
 	if p.Plan.Modify != nil && !p.Plan.GoesByLocks() {
 		defer t.AskOnce()()
 	}
@@ -146,9 +136,6 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 	}
 	if t.awaitedRow = (locks.Key{}); p.Plan.Target != 0 {
 		t.writes++
-	}
-	if err := t.ByExecutor(ctx, p); err != nil { // It may have become simple in the schema of that state.
-		return result, err
 	}
 	switch {
 	case p.Plan.DoesNothing():

@@ -39,7 +39,7 @@ func (t *Transaction) newWriterHost(p *Portal) *writerHost {
 // prepare gives the transaction a state, and the portal a plan for that state.
 func (h *writerHost) prepare(ctx context.Context) error {
 	t := h.tx
-	if err := t.ensureState(ctx); err != nil || h.portal == nil || !h.portal.Plan.Direct {
+	if err := t.ensureState(ctx); err != nil || h.portal == nil || !h.portal.Plan.Direct || t.attempt.optimistic {
 		return err
 	}
 	if err := t.freshPlan(ctx, h.portal); err != nil {
@@ -88,7 +88,7 @@ func (h *writerHost) Read(ctx context.Context, tables []uint32, read func(tablew
 
 // Outdated implements tablewriter.Host.
 func (h *writerHost) Outdated(ctx context.Context, tables []uint32) (bool, error) {
-	if h.needed <= h.read || len(tables) == 0 {
+	if h.needed <= h.read || len(tables) == 0 || h.tx.attempt.optimistic {
 		return false, nil
 	}
 	err := h.tx.reachIndex(ctx, h.needed)
@@ -97,6 +97,9 @@ func (h *writerHost) Outdated(ctx context.Context, tables []uint32) (bool, error
 
 // CatchUp implements tablewriter.Host.
 func (h *writerHost) CatchUp(ctx context.Context) error {
+	if h.tx.attempt.optimistic { // It keeps its state, and asks about that state in the end.
+		return nil
+	}
 	index, err := h.tx.acknowledgedIndex(ctx)
 	h.needed = max(h.needed, index)
 	return err
@@ -151,7 +154,7 @@ func (h *writerHost) Evict(ctx context.Context, rows []locks.Item) error {
 
 // Shares implements tablewriter.Host.
 func (h *writerHost) Shares(table *catalog.Relation) bool {
-	return plans.Lockable(table) && !h.tx.private(table.OID)
+	return !h.tx.attempt.optimistic && plans.Lockable(table) && !h.tx.private(table.OID)
 }
 
 // Provisional implements tablewriter.Host.

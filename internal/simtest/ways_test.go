@@ -20,7 +20,7 @@ var writeWays = []struct {
 	explained          string // what EXPLAIN says of it
 	inBlock            bool
 }{
-	{name: "straight", write: "UPDATE t SET n = n + 1 WHERE id = 1", explained: "the log"},
+	{name: "optimistic", write: "UPDATE t SET n = n + 1 WHERE id = 1", explained: "the executor and the write buffer, then the log; optimistic"},
 	{name: "executor", write: "UPDATE t SET n = n + 1 WHERE id > 0", explained: "the executor and the write buffer, then the log"},
 	{name: "executor in a block", write: "UPDATE t SET n = n + 1 WHERE id = 1", explained: "the write buffer, then the log", inBlock: true},
 	{

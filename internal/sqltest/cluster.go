@@ -45,6 +45,7 @@ type Cluster struct {
 	options Options
 	net     *memnet.Network
 	log     log
+	calls   atomic.Int64
 }
 
 // Node is what a node is above the log: its database, locks, sessions and SQL port.

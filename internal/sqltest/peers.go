@@ -79,6 +79,7 @@ func (*Node) PushCommitIfIdle() {}
 
 // Call calls another node.
 func (n *Node) Call(ctx context.Context, id string, method uint8, payload []byte) ([]byte, error) {
+	n.cluster.calls.Add(1)
 	other, err := n.cluster.node(id)
 	if err != nil {
 		return nil, err
@@ -93,3 +94,6 @@ func (n *Node) cancelElsewhere(_ context.Context, pid uint32, secret []byte) {
 		}
 	}
 }
+
+// Calls counts the messages between the nodes that are no entries.
+func (c *Cluster) Calls() int64 { return c.calls.Load() }

@@ -8,7 +8,7 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// Noticer is a Session whose client can be told something. A write that goes straight to the log has none, and neither has a parallel worker.
+// Noticer is a Session whose client can be told something. Apply has none, and neither has a parallel worker.
 type Noticer interface{ Notice(*pgerr.Error) }
 
 // notice tells the client, if there is one.

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
@@ -16,7 +15,7 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// Call is a call of a function that a schema declares or of uuidv7, or a query with such calls, which runs
+// Call is a call of a function that a schema declares, or a query with such calls, which runs
 // before the statement. The statement has its result as a parameter, after those of the client
 // and of the calls before.
 type Call struct {
@@ -63,7 +62,7 @@ func (a planner) call(s *ast.CallStmt) *Statement {
 	return st
 }
 
-// caller finds the calls of a statement that can run before it, so that no query is open while they run and a write stays simple. They
+// caller finds the calls of a statement that can run before it, so that no query is open while they run. They
 // depend on no row. A volatile function goes first only if it is sure to be called once, and a STABLE one never does: it reads on the
 // snapshot of its statement.
 type caller struct {
@@ -81,66 +80,6 @@ func (a planner) callFirst(st *Statement, q *tree.Query) {
 	c := caller{planner: a, level: q.Level, whole: len(q.CTEs) == 0}
 	c.query(q)
 	c.done(st, tree.QueryContains(q, isDeclared))
-}
-
-// callFirstWritten takes the calls out of a write of one row.
-func (a planner) callFirstWritten(st *Statement, s *tree.Step) {
-	if !a.names.Found.Effects.Has(effect.Calls) || a.names.Found.Effects.Has(effect.ReadsByCalls) || s.Insert != nil && len(s.Insert.Rows) > 1 {
-		return
-	}
-	c := caller{planner: a, whole: s.Insert != nil}
-	if i := s.Insert; i != nil {
-		c.inserted(i)
-	} else {
-		for i := range s.Change.Set {
-			s.Change.Set[i].X = c.expr(s.Change.Set[i].X, false)
-		}
-		s.Change.Where = c.expr(s.Change.Where, false)
-	}
-	generates := slices.ContainsFunc(s.Table().Columns, func(k *catalog.Column) bool { return k.Generated != 0 && !k.Dropped })
-	c.done(st, generates || tree.QueryContains(s.AsQuery(&a.names.Common), isDeclared))
-}
-
-// callUUIDsFirst takes the calls of uuidv7 out of the values of a simple write. Only the session knows its last result. As a parameter
-// the next one is the same on all nodes, and the write may go straight to the log.
-func (a planner) callUUIDsFirst(st *Statement, s *tree.Step) {
-	if !a.names.Found.Effects.Has(effect.AsksSession) {
-		return
-	}
-	c := caller{planner: a, calls: st.Calls}
-	take := func(x tree.Expr) tree.Expr {
-		if f, ok := x.(*tree.Call); ok && f.Fn.Later && f.Fn.Name == builtin.AscendingUUID && c.free(f) && !slices.ContainsFunc(f.Args, tree.IsVolatile) {
-			return &tree.Param{Base: f.Base, Num: c.add(f, false)}
-		}
-		return x
-	}
-	if s.Insert != nil {
-		for _, row := range s.Insert.Rows {
-			for i := range row {
-				row[i] = take(row[i])
-			}
-		}
-	} else {
-		for i := range s.Change.Set {
-			s.Change.Set[i].X = take(s.Change.Set[i].X)
-		}
-	}
-	asks := func(x tree.Expr) bool { return tree.EffectsOf(x).Has(effect.AsksSession) }
-	if len(c.calls) > len(st.Calls) && !tree.QueryContains(s.AsQuery(&a.names.Common), asks) {
-		a.names.DoesNot(effect.AsksSession)
-	}
-	st.Calls = c.calls
-}
-
-// inserted takes the calls out of the row of an INSERT, in the order of the table's columns and as far as they overtake nothing.
-func (c *caller) inserted(i *tree.Insert) {
-	once := true
-	for _, column := range i.Target.Relation.Columns {
-		if at := slices.Index(i.Columns, column); at >= 0 && column.Generated == 0 {
-			i.Rows[0][at] = c.expr(i.Rows[0][at], once)
-			once = once && !mustNotBeOvertaken(i.Rows[0][at])
-		}
-	}
 }
 
 func mustNotBeOvertaken(x tree.Expr) bool {

@@ -7,7 +7,7 @@ import (
 )
 
 // PostgreSQL converts constants and parameters to the types of their columns before it calls any function. So a value that
-// does not fit costs no number of a sequence. SQLite goes from column to column, and so the session tries these first.
+// does not fit costs no number of a sequence. The executor goes from column to column, and so the session tries these first.
 
 // conversion is a constant or a parameter, with the casts that make it a value of its column.
 type conversion struct {
@@ -54,9 +54,7 @@ func conversionOf(x tree.Expr) (c conversion, ok bool) {
 func (w *Writing) TryConversions(params []types.Value, env *types.Env) (err error) {
 	for _, c := range w.conversions {
 		v := c.constant
-		if c.param > len(params) { // a call gives it
-			continue
-		} else if c.param > 0 {
+		if c.param > 0 {
 			v = params[c.param-1]
 		}
 		for i := 0; i < len(c.casts) && !v.IsNull(); i++ {

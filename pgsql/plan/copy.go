@@ -11,7 +11,6 @@ import (
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire/pgerr"
@@ -209,7 +208,6 @@ func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	if slices.ContainsFunc(s.Options, func(d ast.DefElem) bool { return d.Name == "default" }) {
 		a.copyDefaults(p, in.Columns, row)
 	}
-	given := slices.Clone(in.Columns)
 	in.Rows = [][]tree.Expr{row}
 	if s.Where != nil {
 		a.analyzer.Modifier().CopyWhere(in, s.Where)
@@ -218,14 +216,8 @@ func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	a.analyzer.Modifier().CompleteColumns(in)
 	step := tree.Step{Insert: in, Counts: true}
 	q := step.AsQuery(&a.names.Common)
-	st.SelfContained = isBounded(&step, q) && a.isSimple(st, q) && !a.names.Found.Effects.Has(effect.Calls)
-	if !st.SelfContained || a.names.Options.ByExecutor {
-		a.names.Common.Params = len(p.Columns) + len(p.Defaulted)
-		a.modify(st, q).Kind = Copy
-		return
-	}
-	st.inserts(a.names.Catalog, func(c *catalog.Column) bool { return slices.Contains(given, c) })
-	st.Ops = []emit.Op{emit.Insert(&a.names.Common, in)}
+	st.Bounded, a.names.Common.Params = isBounded(&step, q), len(p.Columns)+len(p.Defaulted)
+	a.modify(st, q).Kind = Copy
 }
 
 // copyDefaults lets each column of a row that has a default take it in the place of its parameter.

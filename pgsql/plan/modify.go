@@ -184,6 +184,9 @@ func (a planner) modify(st *Statement, q *tree.Query) *Statement {
 	p, stage := a.beginModify(st), Stage{Part: NoPart, Shows: st.Columns != nil}
 	p.changes(&stage, q, true)
 	st.Modify.Stages = []Stage{stage}
+	if st.Bounded {
+		a.describeBounded(st, q, stage.Changes)
+	}
 	a.planQuery(st, q)
 	return st
 }

@@ -137,6 +137,15 @@ func (c *changing) insert(a *tree.Action) {
 	}
 }
 
+// hasEffects tells whether DO UPDATE calls a function that must not run before its row is locked.
+func hasEffects(k *tree.Conflict) (has bool) {
+	k.AsUpdate().Walk(func(x tree.Expr) bool {
+		has = has || tree.IsEffect(x)
+		return !has
+	})
+	return has
+}
+
 // mayAct tells whether computing ON CONFLICT for a row may write, lock or draw: by a function, or by a sub-query that reads a query of WITH.
 func (c *changing) mayAct(k *tree.Conflict) bool {
 	effects := c.names.Found.Effects

@@ -4,21 +4,13 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/emit"
-	"polyreme/pgsql/types"
 )
 
-// notify plans NOTIFY: a call of pg_notify() without its row.
+// notify plans NOTIFY.
 func (a planner) notify(s *ast.NotifyStmt) *Statement {
 	a.names.Check(-1, builtin.CheckNotification(s.Channel, s.Payload))
 	a.names.Does(effect.Notifies)
-	return &Statement{
-		Kind: Write, Tag: "NOTIFY", Bounded: true,
-		Ops: []emit.Op{{
-			SQL:    "SELECT pg_notify(?1, ?2)",
-			Params: []types.Value{types.TextValue(s.Channel), types.TextValue(s.Payload)},
-		}},
-	}
+	return &Statement{Kind: Write, Tag: "NOTIFY", Bounded: true}
 }
 
 // OnlyNotifies tells whether a write changes no data, but sends notifications.

@@ -69,7 +69,7 @@ type Statement struct {
 	// Unasked are the columns of a rule's SELECT, in a statement that has none. Only a simple query gets its rows.
 	Unasked []Column
 	SQL     string    // of the query of a constraint, which the log runs
-	Ops     []emit.Op // Write and Schema
+	Ops     []emit.Op // of DDL and TRUNCATE
 	Calls   []Call    // of functions, which run before it
 	Notices []*pgerr.Error
 	Copy    *CopyPlan
@@ -150,20 +150,22 @@ type Writing struct {
 	Rekeys       bool     // it may take a key of columns away from a row that stays
 	DrawsFrom    []uint32 // sequences of nextval and setval, where constants name them
 	Parents      []uint32 // tables that it may make rows of the target refer to
-	// SelfContained tells that the write is simple: SQLite can do all that follows from it. Such a write has two plans. That with Ops
-	// is for the log, and that with Modify (Options.ByExecutor) is for a transaction.
+	// NamedRows is how many rows the text of a Bounded write names.
+	NamedRows int
+	// SelfContained tells that such a write reads no other rows but their parents, and that nothing follows from it: no trigger, no action
+	// of a foreign key, and no effect that a rollback would leave.
 	SelfContained bool
 	ByRowID       bool              // such a write names its one row by a key that is the SQLite rowid
 	Conditional   bool              // its WHERE asks for more than the key
-	Modify        *Modify           // in the place of Ops, where the executor runs it
+	Serial        *Serial           // of such an INSERT, or nil
+	Modify        *Modify           // nil for a statement that changes no single rows
 	Direct        bool              // it is the part of such a write that is given rows to change
 	Table         *descriptor.Table // Direct: the target, with the unique indexes that it may give keys
 	MeetsRivals   bool              // Direct: these are rows of ON CONFLICT
 	LocksRivals   bool              // MeetsRivals: it locks the rows in its way, as DO UPDATE does
 	target        *catalog.Relation
 	enforced      []uint32     // Direct: the constraints that the rest of its plan checks
-	insertion     []keyValue   // what an INSERT of one row gives each column
-	conversions   []conversion // of such an INSERT, if it draws from sequences
+	conversions   []conversion // of an INSERT of one row, if it draws from sequences
 }
 
 // RowID is a parameter, from 1, or a constant. The zero value is none.

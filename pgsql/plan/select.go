@@ -35,10 +35,7 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	if a.names.Found.Effects.Has(effect.Draws | effect.Notifies) {
 		// nextval() changes the database, and what pg_notify() sends goes through
 		// the log to all nodes: such a query is a write with rows.
-		st.Kind, st.Bounded = Write, st.Bounded && tree.OnlyComputes(q) && !tree.ShowsOwnBlanks(q)
-		if st.Bounded {
-			st.Ops = []emit.Op{{SQL: emit.Query(&a.names.Common, q), Returns: true}}
-		}
+		st.Kind, st.Bounded = Write, st.Bounded && tree.OnlyComputes(q)
 	}
 	a.planQuery(st, q)
 	return st

@@ -20,7 +20,7 @@ import (
 )
 
 // session runs PostgreSQL statements on a database file, as a node does, with
-// nothing between: plan, executor or SQLite, text of the values. Its writes must have no sub-queries and fire no triggers.
+// nothing between: plan, executor or SQLite, text of the values. It runs queries and DDL.
 type session struct {
 	t      testing.TB
 	conn   *sqlite.Conn
@@ -195,7 +195,7 @@ func (s *session) exec(sql string) string {
 		s.t.Fatalf("only a node runs %s", sql)
 	} else if st.Executable {
 		run = func(_ emit.Op, _ []types.Value, yield func([]types.Value) error) error { return s.execute(sql, yield) }
-		ops = []emit.Op{{Returns: true}}
+		ops = []emit.Op{{}}
 	}
 	var out strings.Builder
 	if len(st.Columns) > 0 {
@@ -207,13 +207,13 @@ func (s *session) exec(sql string) string {
 		}
 		out.WriteString("\n")
 	}
-	rows, changed := 0, int64(0)
+	rows := 0
 	if err := s.conn.Exec("SAVEPOINT statement"); err != nil {
 		return err.Error()
 	}
 	for _, op := range ops {
 		err := run(op, s.params, func(row []types.Value) error {
-			if op.Returns {
+			if st.Executable {
 				rows++
 				s.writeRow(&out, st.Columns, row[:len(st.Columns)])
 			}
@@ -223,9 +223,6 @@ func (s *session) exec(sql string) string {
 			s.conn.Exec("ROLLBACK TO statement")
 			s.conn.Exec("RELEASE statement")
 			return errorText(s.translate(st, err))
-		}
-		if op.Counts {
-			changed += s.conn.Changes()
 		}
 	}
 	if err := s.conn.Exec("RELEASE statement"); err != nil {
@@ -238,11 +235,7 @@ func (s *session) exec(sql string) string {
 	}
 	out.WriteString(st.Tag)
 	if st.TagCount {
-		n := changed
-		if st.Kind == Read || st.Kind == Write && st.Tag == "SELECT" { // that calls nextval()
-			n = int64(rows)
-		}
-		fmt.Fprintf(&out, " %d", n)
+		fmt.Fprintf(&out, " %d", rows)
 	}
 	out.WriteString("\n")
 	return out.String()

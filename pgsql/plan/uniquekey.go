@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan/tree"
 )
 
 // inserts notes the keys that an INSERT gives rows of the target: all, but for those with a column that
@@ -25,14 +24,6 @@ func (w *Writing) inserts(cat *catalog.Catalog, given func(*catalog.Column) bool
 // draws tells whether the default of a column is another value each time: of a sequence, or a UUID.
 func draws(c *catalog.Column) bool {
 	return c.Identity != 0 || strings.HasPrefix(c.Default, "nextval(") || c.Default == "gen_random_uuid()" || strings.HasSuffix(c.Default, "uuid_generate_v4()")
-}
-
-// insertsAs is inserts for a statement.
-func (w *Writing) insertsAs(cat *catalog.Catalog, i *tree.Insert) {
-	w.inserts(cat, func(c *catalog.Column) bool { return slices.Contains(i.Given, c) })
-	if k := i.Conflict; k != nil && k.Update {
-		w.updates(cat, (&tree.Change{Set: k.Set}).Sets)
-	}
 }
 
 // updates notes the keys that an UPDATE of the target may change, which sets some columns.

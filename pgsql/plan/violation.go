@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/emit"
-	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -18,32 +17,6 @@ import (
 // Code, Table, Column, Constraint, DataType, Detail, Where and Hint as package sqlfsm
 // documents them.
 const rawSchema = "polyreme.raw"
-
-// keyValue is what an INSERT of one row gives a column: a constant or a
-// parameter.
-type keyValue struct {
-	num   int16
-	param int // 0: val
-	val   types.Value
-}
-
-// keyValues lists the columns of a one-row INSERT whose values are known from
-// its text and parameters.
-func keyValues(p *tree.Insert) []keyValue {
-	var out []keyValue
-	for i, x := range p.Rows[0] {
-		if c, ok := x.(*tree.Cast); ok && !c.Run {
-			x = c.X
-		}
-		switch x := x.(type) {
-		case *tree.Const:
-			out = append(out, keyValue{num: p.Columns[i].Num, val: x.Val})
-		case *tree.Param:
-			out = append(out, keyValue{num: p.Columns[i].Num, param: x.Num})
-		}
-	}
-	return out
-}
 
 // TranslateError makes PostgreSQL's error of a constraint violation that comes
 // from SQLite with physical names. values decodes the Detail of a raw error;

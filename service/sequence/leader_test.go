@@ -42,7 +42,7 @@ func (n *nodes) statement(t *testing.T, node, count int) (values []int64) {
 	defer n.all[node].Finish(&st)
 	for range count {
 		n.clock = n.clock.Add(10 * time.Microsecond)
-		v, err := n.all[node].Next(t.Context(), &st, 1, time.Second)
+		v, err := n.all[node].Next(t.Context(), &st, 1, 1, time.Second)
 		if err != nil {
 			t.Fatal(err)
 		}

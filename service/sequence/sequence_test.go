@@ -52,7 +52,7 @@ func (d *drawing) ask(t *testing.T, n int, pause time.Duration) (values []int64)
 	for range n {
 		d.clock = d.clock.Add(pause)
 		d.Finish(&d.client)
-		v, err := d.Next(context.Background(), &d.client, 1, time.Second)
+		v, err := d.Next(context.Background(), &d.client, 1, 1, time.Second)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -112,7 +112,7 @@ func TestDrawerAtTheEnd(t *testing.T) {
 	if got := d.ask(t, 25, time.Millisecond); got[24] != 25 {
 		t.Errorf("got %v", got)
 	}
-	if _, err := d.Next(context.Background(), &Statement{}, 1, time.Second); err == nil {
+	if _, err := d.Next(context.Background(), &Statement{}, 1, 1, time.Second); err == nil {
 		t.Error("a value beyond the last")
 	}
 	if left := d.room(1, 25); left != 1 {
@@ -140,7 +140,7 @@ func TestDrawerShares(t *testing.T) {
 	var done sync.WaitGroup
 	for i := range asking {
 		done.Go(func() {
-			v, err := d.Next(context.Background(), &Statement{}, 1, time.Second)
+			v, err := d.Next(context.Background(), &Statement{}, 1, 1, time.Second)
 			if err != nil {
 				t.Error(err)
 			}
@@ -157,7 +157,7 @@ func TestDrawerShares(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	cancel(context.Canceled)
 	d.reserves[1] = &reserve{drawing: make(chan struct{})}
-	if _, err := d.Next(ctx, &Statement{}, 1, time.Second); !errors.Is(err, context.Canceled) {
+	if _, err := d.Next(ctx, &Statement{}, 1, 1, time.Second); !errors.Is(err, context.Canceled) {
 		t.Errorf("a canceled wait ends with %v", err)
 	}
 }
@@ -168,7 +168,7 @@ func TestDrawerForgets(t *testing.T) {
 	d := newDrawing()
 	for oid := range uint32(10 * sequencesMax) {
 		d.clock = d.clock.Add(2 * spareAgeMax)
-		if _, err := d.Next(context.Background(), &Statement{}, oid, time.Second); err != nil {
+		if _, err := d.Next(context.Background(), &Statement{}, oid, 1, time.Second); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -29,8 +29,8 @@ const (
 	runAgeMax = 100 * time.Millisecond
 )
 
-// Next returns a value that nobody else is given. The limit is that of Config.Draw.
-func (s *Source) Next(ctx context.Context, st *Statement, oid uint32, limit time.Duration) (int64, error) {
+// Next returns a value that nobody else is given. The statement expects to want so many from now on. The limit is that of Config.Draw.
+func (s *Source) Next(ctx context.Context, st *Statement, oid uint32, expected int, limit time.Duration) (int64, error) {
 	r := st.runs[oid]
 	if r == nil {
 		if st.runs == nil {
@@ -45,7 +45,7 @@ func (s *Source) Next(ctx context.Context, st *Statement, oid uint32, limit time
 	}
 	if len(r.values) == 0 {
 		var err error
-		if r.values, err = s.more(ctx, r, demand{oid: oid, most: 1, had: r.drawn, ordered: s.isOrdered(oid), limit: limit}); err != nil {
+		if r.values, err = s.more(ctx, r, demand{oid: oid, most: max(expected, 1), had: r.drawn, ordered: s.isOrdered(oid), limit: limit}); err != nil {
 			return 0, err
 		}
 	}
@@ -64,7 +64,7 @@ func (s *Source) more(ctx context.Context, r *run, d demand) ([]int64, error) {
 	if d.ordered && !s.config.Leads() {
 		many := d
 		if r.drawn >= runSingles {
-			many.most = r.drawn
+			many.most = max(d.most, r.drawn)
 		}
 		if values := s.takeAtLeader(ctx, many); values != nil {
 			return values, nil

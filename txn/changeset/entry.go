@@ -217,21 +217,15 @@ func (w *packer) add(op raftlog.Operation) {
 	w.operations = append(w.operations, op)
 }
 
-// The steps of SQLite's machine that the operations of an entry have between them. Nobody can cancel what is applied, and all writes wait for it.
-const (
-	straightSteps  = 1 << 21
-	rehearsedSteps = 1 << 24
-)
+// entrySteps is how many steps of SQLite's machine the operations of an entry have between them. Nobody can cancel what is applied, and all
+// writes wait for it.
+const entrySteps = 1 << 24
 
 // AllowSteps raises the limits of the operations of an entry, which so far are for their texts.
 func AllowSteps(e *raftlog.Entry) {
-	share := int64(straightSteps)
-	if e.Rehearsed {
-		share = rehearsedSteps
-	}
 	for i := range e.Operations {
 		if op := &e.Operations[i]; op.StepsMax > 0 {
-			op.StepsMax += share / int64(len(e.Operations))
+			op.StepsMax += entrySteps / int64(len(e.Operations))
 		}
 	}
 }

@@ -217,6 +217,9 @@ func (w *writer) describe(change raftlog.RowChange) writebuffer.Change {
 	}
 	change.Relation = w.Table.Relation.OID
 	key := kindKey{change: w.set.Session.operations.Operation(change).Change, rows: w.rows, numbers: w.Table.RowID == descriptor.None, keysOff: w.Plan.KeysOff}
+	if change.Moves && w.Table.Relation.MayHaveOrphans() { // Apply inserts such a row anew, and would refuse an orphan.
+		key.keysOff, w.set.TrustsLocks = true, true
+	}
 	tag := w.set.tagOf(key, kind{settings: w.Settings, keysOff: key.keysOff, change: key.change, rows: w.rows, numbers: key.numbers})
 	k := &w.set.kinds[tag-1]
 	if k.plan = w.Plan; k.fields == nil {

@@ -5,7 +5,6 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/effect"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -28,6 +27,8 @@ type Set struct {
 	Unlisted []locks.Item
 	// GuessesRowIDs gives new rows the rowids that follow the stored ones. If others take these first, the entry is refused.
 	GuessesRowIDs bool
+	// TrustsLocks tells that apply cannot check all that the locks of the transaction keep true.
+	TrustsLocks bool
 	// Replaced is nil unless COMMIT has sent tables ahead.
 	Replaced *Replaced
 
@@ -212,18 +213,8 @@ func (s *Set) Writes() bool {
 		slices.ContainsFunc(s.tallies.list, func(t Tally) bool { return t.Rows() > 0 && !t.Table.IsLocal() })
 }
 
-// Effects are those of the statements that the log runs.
-func (s *Set) Effects() (all effect.Set) {
-	for _, st := range s.Statements {
-		if !st.Plan.AsStatement() {
-			all |= st.Plan.Effects
-		}
-	}
-	if len(s.notified) > 0 {
-		all |= effect.Notifies
-	}
-	return all
-}
+// Notifies tells whether there is a notification.
+func (s *Set) Notifies() bool { return len(s.notified) > 0 }
 
 // Written are the tables whose rows change, but for temporary ones. They are sorted.
 func (s *Set) Written() (tables []uint32) {

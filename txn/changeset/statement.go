@@ -15,12 +15,10 @@ import (
 	"polyreme/txn/writebuffer"
 )
 
-// Statement is one whose operations the log runs: DDL, TRUNCATE, or a simple write that goes straight there.
+// Statement is one whose operations the log runs: DDL or TRUNCATE.
 type Statement struct {
-	Plan   *plans.Plan
-	Params []types.Value
-	// Sets is how many rows of COPY the parameters have.
-	Sets     int
+	Plan     *plans.Plan
+	Params   []types.Value
 	Settings *settings.State
 	// Tables are those whose rows it changes.
 	Tables []uint32
@@ -189,8 +187,6 @@ func (st *Statement) operations() []raftlog.Operation {
 	for i := range operations {
 		if op := &operations[i]; op.Kind == raftlog.OpFillColumn {
 			op.Params = append(slices.Clip(op.Params), st.Missing[[2]string{string(op.Params[0].Bytes), string(op.Params[1].Bytes)}])
-		} else if st.Plan.Kind == plan.Copy {
-			op.Sets = st.Sets
 		}
 	}
 	for _, b := range st.Built {

@@ -16,7 +16,7 @@ var steps = [...]raftlog.OpKind{
 	emit.ClearTables: raftlog.OpClearTables, emit.DropIndex: raftlog.OpDropIndex,
 }
 
-// AppendOperations appends the operations of a write, as the log has them. given are the
+// AppendOperations appends the operations of DDL or TRUNCATE, as the log has them. given are the
 // parameters of its client, number is the statement's in the entry.
 func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types.Value, number int) []raftlog.Operation {
 	sequences, defers := st.Kind == plan.Schema || st.Effects.Has(effect.SequenceRows), st.Effects.Has(effect.Defers)
@@ -32,7 +32,7 @@ func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types
 		}
 		dst = append(dst, raftlog.Operation{
 			Kind: steps[op.Step], Statement: number, SQL: op.SQL, Verb: op.Verb, Params: params, Sets: op.Sets, Table: op.Table,
-			Counts: op.Counts, Returns: op.Returns, Upserts: op.Upserts, Sequences: sequences, Defers: defers, Builds: op.Builds,
+			Counts: op.Counts, Sequences: sequences, Defers: defers, Builds: op.Builds,
 		})
 		if st.Kind == plan.Write {
 			dst[len(dst)-1].StepsMax = stepsFor(op.SQL)

@@ -12,10 +12,9 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm/sqlite"
 )
 
-// Plan is a statement with its plan, ready to run. It is immutable, but for Last, Fingerprint, Usage and Twin, and shared by
+// Plan is a statement with its plan, ready to run. It is immutable, but for Last and Fingerprint, and shared by
 // sessions.
 type Plan struct {
 	*plan.Statement
@@ -35,22 +34,17 @@ type Plan struct {
 	// NamesLocal tells that it uses a local relation, and readsSystem that it reads a system catalog.
 	NamesLocal, readsSystem bool
 
-	// Simple tells that every node can run the statement in no time: it may go straight to the log.
-	Simple bool
-	// TableLocks are taken before the statement runs, StraightLocks in the place of those of its rows.
-	TableLocks, StraightLocks []locks.Item
-	descendants               map[uint32]descendantLocks
+	// TableLocks are taken before the statement runs, OptimisticLocks in the place of those of its rows.
+	TableLocks, OptimisticLocks []locks.Item
+	descendants                 map[uint32]descendantLocks
 
 	Kin
 
 	// Last tells, and everybody may say, that the last SERIALIZABLE transaction which ran the
 	// query wrote nothing after it.
 	Last *atomic.Bool
-	// Fingerprint is set by who needs it first. So is Usage: how a simple write finds its row.
+	// Fingerprint is set by who needs it first.
 	Fingerprint *atomic.Pointer[Fingerprint]
-	Usage       *atomic.Pointer[sqlite.Usage]
-	// Twin is the other plan of a simple write (plan.Writing.SelfContained), once somebody has needed that.
-	Twin *atomic.Pointer[Plan]
 }
 
 // Circumstances are those that a plan was made under.
@@ -61,8 +55,6 @@ type Circumstances struct {
 	Meaning  Meaning
 	Settings *settings.State
 	Literals *settings.State // that the texts of its constants were read under
-	// ByExecutor is plan.Options.ByExecutor.
-	ByExecutor bool
 	// Families, unless nil, is the earlier catalog whose children and partitions it goes over. Such a plan is for
 	// one run of its statement.
 	Families *catalog.Catalog
@@ -98,7 +90,7 @@ type Kin struct {
 // New wraps the plan of a statement of text, made for cat, with what running it needs.
 func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog) *Plan {
 	p := &Plan{Statement: st, Raw: raw, Text: text, Last: new(atomic.Bool), Fingerprint: new(atomic.Pointer[Fingerprint])}
-	p.Version, p.Catalog, p.Usage, p.Twin = cat.Version, cat, new(atomic.Pointer[sqlite.Usage]), new(atomic.Pointer[Plan])
+	p.Version, p.Catalog = cat.Version, cat
 	if st.Kind != plan.Copy && st.Columns != nil {
 		p.Show(st.Columns)
 	}
@@ -115,7 +107,6 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 	if st.Kind != plan.Read {
 		p.MayWrite = reached(cat, st.ReadsRelations)
 	}
-	p.Simple, p.StraightLocks = simple(st, cat), straightLocks(st, cat)
 	p.TableLocks, p.descendants = tableLocks(st, raw.Stmt, cat)
 	p.TableLocks = append(p.needLocks(), p.TableLocks...)
 	if st.Modify != nil {
@@ -123,6 +114,9 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 			planned := New(part, raw, text, cat)
 			planned.Catalog, planned.ForPart = nil, len(p.parts)+1
 			p.parts = append(p.parts, planned)
+			if st.SelfContained {
+				p.OptimisticLocks = append(p.OptimisticLocks, optimisticLocks(part, cat)...)
+			}
 		}
 	}
 	return p
@@ -183,7 +177,7 @@ func (p *Plan) Like(was *Plan) *Plan {
 func (p *Plan) OfCall(i int) *Plan {
 	next := *p
 	next.Statement, next.Result, next.ForCall, next.sees = p.Calls[i].Query, nil, i+1, 0
-	next.Simple, next.variants = false, &variants{}
+	next.variants = &variants{}
 	if p.Kind == plan.Schema { // The query runs before the change, and sees nothing that this makes.
 		next.Touches = slices.DeleteFunc(slices.Clone(p.Touches), func(oid uint32) bool { return p.Catalog.RelationByOID(oid) == nil })
 	}
@@ -363,7 +357,7 @@ func (p *Plan) WithoutKeys() *Plan {
 // Replanning returns the circumstances for another plan of the statement. Once a statement is under way it keeps the
 // children and partitions that it has found, as in PostgreSQL.
 func (p *Plan) Replanning(cat *catalog.Catalog) Circumstances {
-	under := Circumstances{Catalog: cat, Literals: p.Literals, ByExecutor: p.ByExecutor, Families: p.Families, Gone: p.Gone, Replica: p.Replica, RoleOID: p.RoleOID}
+	under := Circumstances{Catalog: cat, Literals: p.Literals, Families: p.Families, Gone: p.Gone, Replica: p.Replica, RoleOID: p.RoleOID}
 	if p.ForPart > 0 && p.Families == nil {
 		under.Families = p.Catalog
 	}

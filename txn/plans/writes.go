@@ -15,41 +15,24 @@ import (
 
 // What a plan says about the way of its statement.
 
-// simpleBytesMax is the longest text of a simple write. Every node would take many times its size to compile it.
-const simpleBytesMax = 4 << 20
-
-// simple tells whether a statement does what its text says to rows that it names by their keys, and
-// needs nothing of its session but what an entry brings. Every node can run it, in no time.
-func simple(st *plan.Statement, cat *catalog.Catalog) bool {
-	const needsSession = effect.Calls | effect.TakesAdvisory | effect.AsksSession | effect.AsksLocks | effect.AsksXact | effect.Locks
-	if st.Effects.Has(needsSession) || st.Modify != nil && !st.SelfContained {
-		return false
-	}
-	switch st.Kind {
-	case plan.Read:
-		return st.Bounded && st.RowSQL != "" && st.Effects == effect.Reads
-	case plan.Copy:
-		return st.Copy.From
-	}
-	if slices.ContainsFunc(st.Ops, func(op emit.Op) bool { return len(op.SQL) > simpleBytesMax }) {
-		return false
-	}
-	return st.Kind == plan.Write && st.Bounded
+// ReadsOneRow tells whether a query finds one row by its key, and the log can read that row again.
+func (p *Plan) ReadsOneRow() bool {
+	return p.Kind == plan.Read && p.Bounded && p.RowSQL != "" && p.Effects == effect.Reads
 }
 
-// straightLocks are the locks that a write needs where nobody knows its rows before the log.
-func straightLocks(st *plan.Statement, cat *catalog.Catalog) (items []locks.Item) {
-	if !Lockable(cat.RelationByOID(st.Target)) {
+// optimisticLocks returns the weak locks that stand for those of all rows and keys which one part of a write may need.
+func optimisticLocks(part *plan.Statement, cat *catalog.Catalog) (items []locks.Item) {
+	if !part.Direct || part.MeetsRivals || !Lockable(cat.RelationByOID(part.Target)) {
 		return nil
 	}
-	if st.Effects.Has(effect.Updates|effect.Deletes) || len(st.Keys) > 0 { // an INSERT waits for the writer of a row with its key
-		items = append(items, locks.OnAllRows(st.Target, locks.StraightWrite))
+	if part.Effects.Has(effect.Updates|effect.Deletes) || len(part.Keys) > 0 { // An INSERT waits for the writer of a row with its key.
+		items = append(items, locks.OnAllRows(part.Target, locks.OptimisticWrite))
 	}
-	for _, index := range st.Keys {
-		items = append(items, locks.OnAllRows(index, locks.StraightWrite))
+	for _, index := range part.Keys {
+		items = append(items, locks.OnAllRows(index, locks.OptimisticWrite))
 	}
-	for _, parent := range st.Parents {
-		items = append(items, locks.OnTable(parent, locks.RowShare), locks.OnAllRows(parent, locks.StraightRefer))
+	for _, parent := range part.Parents {
+		items = append(items, locks.OnTable(parent, locks.RowShare), locks.OnAllRows(parent, locks.OptimisticRefer))
 	}
 	return items
 }

@@ -26,7 +26,7 @@ func TestUpdateChains(t *testing.T) {
 		f := newFixture(t, family)
 		foundAt, found := f.state()
 		rows := []rowlocks.Row{{Item: locks.OnRow(f.oid("parent"), 1, k.mode)}}
-		f.commit("BEGIN") // A write that goes straight to the log has nobody waiting for its rows.
+		f.commit("BEGIN") // An optimistic write has nobody waiting for its rows.
 		f.commit(k.others + "; COMMIT")
 
 		chains := rowlocks.NewChains(f.store, rows, foundAt)

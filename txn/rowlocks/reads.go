@@ -22,7 +22,7 @@ func (r *Reads) Note(p *plans.Plan, wrote bool) {
 	} else if !slices.Contains(r.queries, p) {
 		r.queries = append(r.queries, p)
 	}
-	if p.Temporary || p.Kind == plan.Read && p.Simple || p.Kind == plan.Schema || p.ByKey() {
+	if p.Temporary || p.ReadsOneRow() || p.Kind == plan.Schema || p.ByKey() {
 		return
 	}
 	for _, table := range p.ReadsRelations {

@@ -102,7 +102,7 @@ func (b *Batch) lockKey(c *Change, u *uniqueIndex) {
 	case !b.isLarge() || b.statement.Arbiters != nil:
 		b.lock(keyLock(b.round.catalog, u.Definition, u.key, locks.ForUpdate))
 	default: // The lock of all keys would stop all other inserts. Without it, the log finds a duplicate.
-		if all := locks.OnAllRows(u.Definition.OID, locks.StraightWrite); !slices.Contains(b.Unlisted, all) {
+		if all := locks.OnAllRows(u.Definition.OID, locks.OptimisticWrite); !slices.Contains(b.Unlisted, all) {
 			b.Unlisted = append(b.Unlisted, all)
 		}
 	}

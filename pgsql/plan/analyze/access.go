@@ -2,7 +2,6 @@ package analyze
 
 import (
 	"cmp"
-	"slices"
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
@@ -42,15 +41,6 @@ func (t *written) need(right acl.Rights, columns []*catalog.Column) {
 
 // reads tells whether the statement has named columns of what it changes.
 func (t *written) reads() bool { return cmp.Or(t.item.access, t.Access).Reads() }
-
-// checked returns checks of rows, for which a write needs the executor.
-func (m Modifier) checked(checks ...[]tree.ViewCheck) []tree.ViewCheck {
-	all := slices.Concat(checks...)
-	if len(all) > 0 {
-		m.NeedsExecutor = true
-	}
-	return all
-}
 
 // lockRows notes that a query locks the rows of an item of FROM.
 func (a *Analyzer) lockRows(item tree.FromItem) {

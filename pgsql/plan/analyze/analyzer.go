@@ -42,8 +42,6 @@ type Analyzer struct {
 
 	// WritesInWith counts the statements in WITH that change rows.
 	WritesInWith int
-	// NeedsExecutor tells that the statement is a write which SQLite could not run as one of its own.
-	NeedsExecutor bool
 }
 
 // Mode says what a text is, and what it is analyzed for. Modes are combined with |.

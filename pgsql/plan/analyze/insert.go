@@ -39,9 +39,9 @@ func (m Modifier) Insert(s *ast.InsertStmt) *tree.Insert {
 	g := m.Policies(t.Entry)
 	if sc.upserts {
 		m.names.Upserts(p.Target)
-		p.Conflict.Checks = m.checked(g.found(PolicyUpdate, t.reads(), "new"), g.newRows(PolicyUpdate, t.reads()), t.checks)
+		p.Conflict.Checks = slices.Concat(g.found(PolicyUpdate, t.reads(), "new"), g.newRows(PolicyUpdate, t.reads()), t.checks)
 	}
-	p.Checks = m.checked(g.newRows(PolicyInsert, t.reads()), p.Checks)
+	p.Checks = slices.Concat(g.newRows(PolicyInsert, t.reads()), p.Checks)
 	return p
 }
 
@@ -299,9 +299,6 @@ func (m Modifier) onConflict(s *Scope, t *written, c *ast.OnConflict) *tree.Conf
 		m.conflictTarget(t, out, c.Infer)
 		out.Index.Access = t.Access
 		tree.Named(&tree.Row{Args: out.Keys})
-		if slices.ContainsFunc(out.Keys, func(key tree.Expr) bool { return !tree.MayRead(key, out.Index) }) {
-			m.NeedsExecutor = true // SQLite finds no index by a constant
-		}
 	} else if c.DoUpdate {
 		m.fail(c.Pos(), pgerr.New(pgerr.SyntaxError, "ON CONFLICT DO UPDATE requires inference specification or constraint name").
 			WithHint("For example, ON CONFLICT (column_name)."))
@@ -416,7 +413,6 @@ func keysAmong(xs, ys []tree.Expr) bool {
 
 // CopyWhere has the INSERT of a COPY take its row only if that meets a condition, which sees the defaults too.
 func (m Modifier) CopyWhere(p *tree.Insert, where ast.Expr) {
-	m.NeedsExecutor = true
 	s, rel := &Scope{}, p.Target.Relation
 	s.Query = &tree.Query{Level: &s.Level}
 	row := &tree.Query{Level: &tree.Level{}}

@@ -91,9 +91,6 @@ func (m Modifier) generatedValue(s *Scope, r *tree.Entry, c *catalog.Column, val
 			return tree.NewInt(int64(r.Relation.OID), types.OidOID)
 		} else if ok && v.Entry == r {
 			value := values(r.Columns[v.Col].Num)
-			if tree.IsVolatile(value) { // it would be computed a second time
-				m.NeedsExecutor = true
-			}
 			return m.WithCollation(value, m.Collations().OfColumn(v))
 		}
 		return nil
@@ -123,20 +120,11 @@ func (m Modifier) writeScope(w *ast.WithClause) (*Scope, *tree.Query) {
 	return s, q
 }
 
-// searchTarget is for a target whose rows the statement looks for. Only a query can find one that is gone.
-func (m Modifier) searchTarget(r *tree.Entry) {
-	if m.names.Search(r); r.Gone != nil {
-		m.NeedsExecutor = true
-	}
-}
-
 // targetEntry makes the entry of a table that is changed, with its descendants or only by itself.
 func (m Modifier) targetEntry(s *Scope, rv *ast.RangeVar, rel *catalog.Relation, only bool) *tree.Entry {
 	r := m.RelationEntry(s, rel)
 	m.names.Open(r)
-	if m.names.Descend(r, only); r.Family != nil {
-		m.NeedsExecutor = true
-	}
+	m.names.Descend(r, only)
 	m.targets = append(append(m.targets, rel), r.Family...)
 	r.Target, r.Access = true, m.names.Access(rel)
 	r.Alias = m.names.CalledAs(rv, r.Alias)

@@ -80,7 +80,7 @@ func (r *returned) entry(isNew bool) *tree.Entry {
 	at := [...]**tree.Entry{&r.target.Old, &r.target.New}[b2i(isNew)]
 	if *at == nil {
 		*at = r.RelationEntry(r.scope, r.target.Relation)
-		(*at).Absent, (*at).Access, r.NeedsExecutor = true, r.target.Access, true
+		(*at).Absent, (*at).Access = true, r.target.Access
 	}
 	return *at
 }

@@ -275,9 +275,6 @@ func (q *jsonAsking) compute(onEmpty, onError string) {
 	}
 	q.x.SQL = fmt.Sprintf("(CASE sql_json_outcome(%s) WHEN %d THEN %s WHEN %d THEN %s WHEN %d THEN %s END)",
 		asked, builtin.JSONFound, found, builtin.JSONEmpty, cmp.Or(onEmpty, "NULL"), builtin.JSONFailed, cmp.Or(onError, "NULL"))
-	if slices.ContainsFunc(q.x.Args[:3], tree.IsVolatile) { // SQLite would compute them twice
-		q.NeedsExecutor = true
-	}
 }
 
 // meetsDomain is the condition that the value of a call passes the tests of its domain. It is nil where ON ERROR has no use for that.

@@ -20,7 +20,7 @@ func (m Modifier) Update(s *ast.UpdateStmt) *tree.Change {
 	sc.Items = m.writeFrom(sc, t.item, q, s.From)
 	c.Set = m.assignments(sc, t, s.Set, "update")
 	m.finishChange(sc, c, t, PolicyUpdate, s.Where, s.ReturningClause)
-	c.Checks = m.checked(m.Policies(t.Entry).newRows(PolicyUpdate, t.reads()), t.checks)
+	c.Checks = slices.Concat(m.Policies(t.Entry).newRows(PolicyUpdate, t.reads()), t.checks)
 	return c
 }
 

@@ -72,7 +72,7 @@ func (m Modifier) openRelation(w *ast.WithClause, rv *ast.RangeVar, verb string)
 		s, q := m.writeScope(w)
 		r := m.targetEntry(s, rv, rel, rv.Only || !searches && rel.Key == nil)
 		if searches {
-			m.searchTarget(r)
+			m.names.Search(r)
 		}
 		return s, tableWritten(r), q
 	} else if rel.System && rel.Name == "pg_settings" && events[verb] == catalog.OnUpdate {
@@ -85,12 +85,8 @@ func (m Modifier) openRelation(w *ast.WithClause, rv *ast.RangeVar, verb string)
 	table, columns, shown := m.table(from, verb, false, t)
 	if !searches {
 		table.Gone = nil
-	} else if table.Gone != nil {
-		m.NeedsExecutor = true
 	}
-	if table.View != nil || table.Family != nil || t.checks != nil && events[verb] != catalog.OnDelete {
-		m.NeedsExecutor = true
-	}
+	m.names.RefuseCatalog(table.Relation)
 	table.Owner, table.Target = &s.Level, true
 	table.Alias, table.Aliased = m.names.CalledAs(rv, rel.Name), rv.Alias != nil
 	if rv.Alias != nil {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/plan/emit"
@@ -219,7 +220,7 @@ func (t *alteration) copyOp(name string) emit.Op {
 			from[i] = t.bareSQL(v.over, v.x, emit.InColumn)
 		}
 	}
-	from[len(from)-1] = emit.NewVersionSQL
+	from[len(from)-1] = builtin.NewVersion + "()"
 	if t.r.RowID == catalog.RowIDColumn {
 		into, from = slices.Insert(into, 0, catalog.RowIDColumn), slices.Insert(from, 0, t.old.RowID)
 	}

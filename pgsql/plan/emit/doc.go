@@ -3,13 +3,12 @@
 // what every node has to compute when it applies the log:
 //
 //   - the expressions of definitions: checks, keys and predicates of indexes (Bare);
-//   - simple writes, which have no sub-query and may go straight to the log (Insert, Change);
 //   - the plain queries of constraints and of reads by key (Query, Row, HasKey).
 //
 // Its callers see to it that a tree is one of these. A panic here is a fault of the program,
 // unless it is a *pgerr.Error about a limit.
 //
-// The texts of checks, index keys and targets of ON CONFLICT must stay byte for byte as the
+// The texts of checks and index keys must stay byte for byte as the
 // released formats have them: SQLite finds an index by its text.
 //
 // How names look: the range table entry number n of a statement is called rn, and its columns

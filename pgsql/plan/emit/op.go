@@ -27,15 +27,13 @@ const (
 // VerbFirst is Op.Verb of a text that begins with INSERT or UPDATE.
 const VerbFirst = len("INSERT")
 
-// Op is one SQLite statement of a write, or another step.
+// Op is one SQLite statement of DDL, or another step.
 type Op struct {
 	Step    Step
 	SQL     string
 	Verb    int                // place in SQL behind the word INSERT or UPDATE, if it is one of them
 	OfEdit  bool               // it writes rows of a catalog.Edit
-	Counts  bool               // its changed rows count into the tag
-	Upserts bool               // it is an INSERT with ON CONFLICT
-	Returns bool               // its rows are those of RETURNING
+	Counts  bool               // the result of the entry counts its changed rows
 	Params  []types.Value      // of catalog rows: the op has its own parameters, not the client's
 	Sets    int                // SQL runs once for each len(Params)/Sets of Params; 0 means 1
 	Table   string             // of StoreRows

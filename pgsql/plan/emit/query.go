@@ -7,7 +7,7 @@ import (
 	"polyreme/pgsql/plan/tree"
 )
 
-// Query writes the query of a constraint, or a select list that goes straight to the log. It has nothing but tables in FROM, and
+// Query writes the query of a constraint. It has nothing but tables in FROM, and
 // no clauses but WHERE, ORDER BY and LIMIT. The executor runs all other queries.
 func Query(c *tree.Common, q *tree.Query) string {
 	e := newEmitter(c)

@@ -13,13 +13,6 @@ import (
 //
 //	(SELECT r2.m1 > 1 OR r2.m1 > 2 FROM (SELECT random() AS m1, r1.c1 AS anchor) AS r2)
 
-func anchorIn(r *tree.Entry) tree.Expr {
-	if r == nil || len(r.Columns) == 0 {
-		return nil
-	}
-	return tree.NewVar(r, 0, -1)
-}
-
 // anchored sets the anchor for the expressions that are written until restore is called.
 func (w *writer) anchored(x tree.Expr) (restore func()) {
 	was := w.anchor

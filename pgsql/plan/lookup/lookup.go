@@ -9,18 +9,24 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
+// RefuseCatalog fails if a write would change the rows of a system catalog.
+func (l *Names) RefuseCatalog(rel *catalog.Relation) {
+	if !rel.System || rel.Kind != catalog.KindTable || rel.OfLargeObjects() {
+		return
+	}
+	if l.Role().Superuser {
+		l.Fail(-1, pgerr.Unsupported("writing to the system catalog %s is not supported", rel.Name).WithHint("Use CREATE, ALTER or DROP."))
+	}
+	l.Failf(-1, pgerr.InsufficientPrivilege, "permission denied for table %s", rel.Name)
+}
+
 // TargetRelation resolves the relation that INSERT, UPDATE, DELETE or TRUNCATE
 // changes and checks that it can be.
 func (l *Names) TargetRelation(rv *ast.RangeVar, verb string) *catalog.Relation {
 	rel := l.Relation(rv)
 	switch rel.Kind {
 	case catalog.KindTable:
-		if rel.System && !rel.OfLargeObjects() {
-			if l.Role().Superuser {
-				l.Fail(-1, pgerr.Unsupported("writing to the system catalog %s is not supported", rel.Name).WithHint("Use CREATE, ALTER or DROP."))
-			}
-			l.Failf(-1, pgerr.InsufficientPrivilege, "permission denied for table %s", rel.Name)
-		}
+		l.RefuseCatalog(rel)
 		return rel
 	case catalog.KindView:
 		l.Fail(rv.Pos(), pgerr.Unsupported("cannot %s view \"%s\"", verb, rel.Name).WithHint("Name the table behind it."))
@@ -117,14 +123,12 @@ func (l *Names) lookUp(rv *ast.RangeVar) *catalog.Relation {
 
 // Options is what a statement's meaning depends on besides its text.
 type Options struct {
-	Catalog    *catalog.Catalog
-	SearchPath []string    // where names are looked up: catalog.EffectivePath, "$user" already replaced
-	NamedPath  []string    // where new relations go: catalog.NamedPath; nil is SearchPath
-	ParamTypes []types.OID // declared types of $1…; 0 is to be inferred
-	Env        *types.Env  // folding of constants: TimeZone, DateStyle; nil is the default
-	Literals   *types.Env  // what the text of a constant means; nil is Env
-	// ByExecutor has the executor run a write even if it is simple.
-	ByExecutor        bool
+	Catalog           *catalog.Catalog
+	SearchPath        []string    // where names are looked up: catalog.EffectivePath, "$user" already replaced
+	NamedPath         []string    // where new relations go: catalog.NamedPath; nil is SearchPath
+	ParamTypes        []types.OID // declared types of $1…; 0 is to be inferred
+	Env               *types.Env  // folding of constants: TimeZone, DateStyle; nil is the default
+	Literals          *types.Env  // what the text of a constant means; nil is Env
 	User              string
 	Role, SessionRole uint32                            // 0 is the system, for which nothing is checked
 	Defines           bool                              // the statement keeps its queries and does not run them

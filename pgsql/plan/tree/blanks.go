@@ -42,22 +42,6 @@ func HasOwnBlanks(x Expr) bool {
 	return !isVar || v.Entry.Kind != RelationEntry
 }
 
-// ShowsOwnBlanks tells whether the result of a query depends on blanks that only values know. SQLite does not keep these.
-func ShowsOwnBlanks(q *Query) bool {
-	unknown := func(x Expr) bool { return HasOwnBlanks(x) && !IsFilled(x) }
-	return slices.ContainsFunc(q.Targets, func(t Target) bool { return unknown(t.X) }) || QueryContains(q, func(x Expr) bool {
-		switch x := x.(type) {
-		case *Call:
-			return ShowsBlanks(x.Fn.Name) && slices.ContainsFunc(x.Args, unknown)
-		case *Template:
-			return x.Shows && slices.ContainsFunc(x.Args, unknown)
-		case *Op:
-			return MatchesBlanks(x.Op) && unknown(x.Args[0])
-		}
-		return false
-	})
-}
-
 // FilledTo returns the type modifier by which a value of char(n), or those in an array, are
 // filled up, -1 if they are not. It is that of the type, or where an expression gives a value of
 // others on, like CASE and array_agg, that of these.
