@@ -54,6 +54,9 @@ func (h *Holder) SetBudget(locks int) { h.budget = locks }
 // Items returns what it holds, in the order of the grants. The caller must not change it.
 func (h *Holder) Items() []Item { return h.list }
 
+// Requests counts those that it has sent to the leader.
+func (h *Holder) Requests() uint64 { return h.requests }
+
 // Has tells whether it holds the very lock.
 func (h *Holder) Has(it Item) bool { return h.modes(it.Key)&it.Mode.bit() != 0 }
 

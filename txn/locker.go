@@ -61,6 +61,7 @@ type locker struct {
 	writes   int  // Transaction.writes when it began
 	locked   int  // how many rows it has locked
 	refusals refusals
+	stride   rowlocks.Stride
 	needed   raftlog.Index // the state that has all that the last holders of its locks did
 }
 
@@ -81,6 +82,14 @@ type locking struct {
 	asked  []rowlocks.Row // whose locks it has asked for last
 	last   tableOfRows
 	chains *rowlocks.Chains // nil while the query sees what the transaction sees now
+}
+
+// Stride implements exec.Locker.
+func (l *locker) Stride() int {
+	if !l.portal.interleaves {
+		return 0
+	}
+	return l.stride.Next(l.tx.locks)
 }
 
 // Lock implements exec.Locker.
@@ -286,7 +295,7 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 		}
 		got, err := t.lockFound(k.ctx, &k.refusals, t.state.Index, r)
 		if g.Join(got); g.Moved && !p.Rival {
-			return false, errMoved()
+			return false, errMoved(p)
 		} else if unsure && (got.Outcome == locks.Busy || got.Outcome == locks.Outdated && !got.Waited && !p.ByRowID) {
 			return false, errMustAsk
 		} else if err != nil {
@@ -416,6 +425,7 @@ func (k *locking) finish(chosen []int, skips, stale bool) error {
 		}
 		t.locks.Drop(k.before, func(it locks.Item) bool { return it.Key.Scope == locks.OneRow && !wanted[it.Key] })
 	}
+	k.stride.Locked(t.locks, len(chosen))
 	return t.keepLocked(k.ctx, k.portal, rows, stale)
 }
 

@@ -272,9 +272,17 @@ func (c *Client) lockError(ctx context.Context, g locks.Grant) error {
 	return rowlocks.Refusal(ctx, g, c.Catalog)
 }
 
-// errMoved is for a statement that has waited for a row which is in another partition now. Like PostgreSQL
-// it cannot follow the row, and must not take it for deleted.
-func errMoved() error {
+// errMoved is for a statement that has waited for a row which it cannot follow, and must not take for deleted. That row is in
+// another partition now, or is one of very many that have got other keys.
+func errMoved(p *plans.Plan) error {
+	if slices.ContainsFunc(p.ReadsRelations, func(table uint32) bool { return p.Catalog.RelationByOID(table).Bound != nil }) {
+		return errMovedPartition()
+	}
+	e := rowlocks.ErrUpdated()
+	return e.Client.WithDetail("Another transaction has changed the primary keys of too many rows to follow them.")
+}
+
+func errMovedPartition() error {
 	return pgerr.New(pgerr.SerializationFailure, "tuple to be locked was already moved to another partition due to concurrent update")
 }
 

@@ -25,8 +25,8 @@ func (t *Transaction) runModify(ctx context.Context, p *Portal) (raftlog.Stateme
 
 // Writing is what the ModifyTables of a query give their rows to. It is zero for a query that has none.
 type Writing struct {
-	Writer  exec.Writer
-	Repeats bool // plan.Stage.Repeats
+	Writer               exec.Writer
+	Repeats, Interleaves bool // those of plan.Stage
 }
 
 // Execute runs the query of such a write, or a part of it, and gives take its rows. Each is valid for the call.
@@ -62,7 +62,7 @@ func (t *Transaction) execute(ctx context.Context, p *Portal, w Writing, take fu
 	}
 	host, seen := exec.Host{}, (*witness)(nil)
 	if w.Writer != nil {
-		host.Writer, host.Found = w.Writer, t.ownSpace()
+		host.Writer, host.Found, p.interleaves = w.Writer, t.ownSpace(), w.Interleaves
 	}
 	if t.comparesReads() {
 		seen = newWitness()

@@ -124,7 +124,7 @@ func (h *writerHost) Lock(ctx context.Context, r locks.Request) (g locks.Grant, 
 	h.needed = max(h.needed, g.AsNewAs())
 	changesOnly := func(it locks.Item) bool { return it.Mode == locks.AwaitChange }
 	if err == nil && g.Moved && !upserts && !slices.ContainsFunc(r.Items, changesOnly) {
-		return g, errMoved()
+		return g, errMovedPartition()
 	}
 	return g, err
 }

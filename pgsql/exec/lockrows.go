@@ -19,6 +19,8 @@ type LockRows struct {
 	Slots []expr.Slot // of the input, as far as anything reads them later
 	// Recheck has a row if the slots still make one once the marked tables have their newest versions in them.
 	Recheck Node
+	// AsFound are the slots in which Recheck wants some values as they were before that.
+	AsFound []SlotCopy
 	// Unmatched, unless it is nil, has a further row then: a target row of MERGE that has lost its match is NOT MATCHED BY SOURCE.
 	Unmatched Node
 	// Joined are the counters of the input, or nil. As in PostgreSQL, such a further row counts as one of MERGE's join.
@@ -32,6 +34,9 @@ type LockRows struct {
 	// Volatile tells that the input must not be read ahead.
 	Volatile bool
 }
+
+// SlotCopy says that one slot gets the value of another.
+type SlotCopy struct{ From, To expr.Slot }
 
 // RowMark is a table in FROM whose rows are locked.
 type RowMark struct {
@@ -49,6 +54,8 @@ type RowMark struct {
 type Locker interface {
 	// Lock decides about at least one of the pending candidates, and about none before it has decided about the earlier ones.
 	Lock(b *Batch) error
+	// Stride returns how many rows a write may lock before their turns, or 0 for any number.
+	Stride() int
 }
 
 // Batch has the candidates that LockRows has read.
@@ -126,6 +133,9 @@ func (it *lockRows) again(plan iterator, c *Candidate, versions []*Version) []by
 	}
 	slots := it.r.Slots
 	rowstore.Cut(c.record, slots, it.Slots)
+	for _, kept := range it.AsFound {
+		slots[kept.To] = slots[kept.From]
+	}
 	for i, v := range versions {
 		switch mark := &it.Marks[i]; {
 		case v == nil:
@@ -226,6 +236,9 @@ func (it *lockRows) readCandidates() {
 	b, size := &it.batch, batchRowsMax
 	if b.Want = int(min(it.wanted(), batchRowsMax)); b.Want > 0 {
 		size = b.Want
+	}
+	if stride := it.r.Locker.Stride(); stride > 0 && it.Marks[0].Changes {
+		size = min(size, stride)
 	}
 	if it.Volatile {
 		size = 1

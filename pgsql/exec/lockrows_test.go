@@ -16,6 +16,8 @@ type rival struct {
 	requests []int              // how many candidates each has had
 }
 
+func (l *rival) Stride() int { return 0 }
+
 func (l *rival) Lock(b *Batch) error {
 	l.requests = append(l.requests, len(b.Candidates))
 	for i := range b.Candidates {

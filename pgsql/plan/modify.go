@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
 	queryplanner "polyreme/pgsql/plan/planner"
@@ -35,6 +36,8 @@ type Stage struct {
 	Shows   bool         // its rows are the client's
 	// Repeats tells that a run without a writer computes all that has decided about the rows.
 	Repeats bool
+	// Interleaves tells that a trigger or another function may wait between two of its rows.
+	Interleaves bool
 }
 
 // Formula is a query over a frame, which has the values that belong to one row.
@@ -219,7 +222,23 @@ func (p rowPlanner) changes(stage *Stage, statement *tree.Query, named bool) {
 		}
 		p.write(stage, q)
 	}
+	stage.Interleaves = slices.ContainsFunc(stage.Changes, firesBefore) || tree.QueryContains(statement, mayWait)
 	stage.Repeats = len(writes) == 1 && statement.Write != nil && !readsLate(statement)
+}
+
+// firesBefore tells whether a change has a BEFORE trigger for each row, in its table or in a descendant.
+func firesBefore(c *RowChange) bool {
+	for _, m := range c.Members { // in any order: one is enough
+		if slices.ContainsFunc(m.Triggers, RowTrigger.BeforeEachRow) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(c.Triggers, RowTrigger.BeforeEachRow)
+}
+
+func mayWait(x tree.Expr) bool {
+	f, calls := x.(*tree.Call)
+	return tree.MayWrite(x) || calls && f.Fn.Effects.Has(effect.TakesAdvisory)
 }
 
 // readsLate tells whether a write has a sub-query that runs only after a row is written.

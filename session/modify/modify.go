@@ -112,7 +112,7 @@ func (r *run) runStage(s *plan.Stage, params []types.Value) error {
 	if r.stage = s; s.Part != plan.NoPart {
 		p = &txn.Portal{Plan: r.plan.OfPart(s.Part), Params: params}
 	}
-	err := r.tx.Execute(r.ctx, p, txn.Writing{Writer: r, Repeats: s.Repeats}, func(row []types.Value) error {
+	err := r.tx.Execute(r.ctx, p, txn.Writing{Writer: r, Repeats: s.Repeats, Interleaves: s.Interleaves}, func(row []types.Value) error {
 		if !s.Shows {
 			return nil
 		}

@@ -84,7 +84,7 @@ func (r *lockRows) build(s *step, need expr.Slots, buildInput func(expr.Slots) *
 	need = need.Union(check.rowids).Union(check.reads)
 	input := buildInput(need)
 	node := &exec.LockRows{Slots: input.kept(need), Outermost: r.outermost, Sparing: r.sparing, Singly: r.singly, Volatile: input.volatile}
-	node.Input = s.input(input)
+	node.Input, node.AsFound = s.input(input), check.asFound
 	for _, m := range r.marks {
 		node.Marks = append(node.Marks, exec.RowMark{
 			Table: s.eval(m.table), RowID: m.entry.rowid, Strength: s.eval(m.strength), Wait: m.Wait, Changes: m.Changes, ByPlace: m.ByPlace,
@@ -122,6 +122,7 @@ type recheck struct {
 	rowids   expr.Slots // of the locked tables
 	reads    expr.Slots // that it needs of the row
 	noSource *expr.Expr // tree.Write.NoSource
+	asFound  []exec.SlotCopy
 	// splits tells that a row of MERGE's join may fall into its two sides. With unmatched the plan is that of exec.LockRows.Unmatched.
 	splits, unmatched bool
 }
@@ -184,7 +185,7 @@ func (c *recheck) ofJoin(r *join) *path {
 	case right.volatile: // the sub-query cannot run again
 		return j.outer
 	default:
-		j.inner = c.best(r.right, request{quals: r.on})
+		j.inner = c.best(r.right, request{quals: slices.Concat(r.on, c.matchedBefore(r))})
 		c.reads = c.reads.Union(readsOf(r.on).Union(right.outer).Without(right.outputs))
 	}
 	t := &path{rows: 1}
@@ -195,4 +196,23 @@ func (c *recheck) ofJoin(r *join) *path {
 		return s
 	}
 	return t
+}
+
+// matchedBefore returns the conditions of a semi join over the values that its left side had when it was found. PostgreSQL keeps the
+// row of the sub-query that has matched then, and tests the newest version against that row alone.
+func (c *recheck) matchedBefore(r *join) (conditions []*expr.Expr) {
+	asFound := func(x *expr.Expr) *expr.Expr {
+		if x.Kind != expr.Column || !x.Reads().Within(r.left.props().outputs) {
+			return nil
+		}
+		kept := exec.SlotCopy{From: x.Slot, To: c.newSlot()}
+		c.asFound = append(c.asFound, kept)
+		return expr.ColumnAt(kept.To, x.Type)
+	}
+	for _, x := range r.on {
+		if r.kind == exec.SemiJoin && !x.Volatile() && !x.Costly() {
+			conditions = append(conditions, expr.Replace(x, asFound))
+		}
+	}
+	return conditions
 }
