@@ -75,6 +75,14 @@ func OnLeaving(relation uint32, row int64) Item {
 	return Item{Key: Key{Relation: relation, Scope: Leaving, Row: row}, Mode: ShareUpdateExclusive}
 }
 
+// OnManyLeaving is OnLeaving for any rows of a table that its holder has locked. They go to places that nobody can find.
+func OnManyLeaving(relation uint32) Item {
+	return Item{Key: Key{Relation: relation, Scope: Leaving, Row: anyRow}, Mode: ShareUpdateExclusive}
+}
+
+// anyRow is the Key.Row of that lock.
+const anyRow = math.MinInt64
+
 // AgainstOptimistic keeps the writes to a table from being optimistic, since they would pass locks that
 // are weak themselves. It shares a row that is not there.
 func AgainstOptimistic(relation uint32) Item { return OnRow(relation, math.MinInt64, ForShare) }

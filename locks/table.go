@@ -452,7 +452,9 @@ func (t *Table) release(o *owner, index raftlog.Index) {
 	t.lapse(o)
 	o.ended, o.committed = true, index
 	for key := range o.holds {
-		if key.Scope == Leaving && index != 0 {
+		if key.Scope == Leaving && index != 0 && key.Row == anyRow {
+			t.tellManyMoved(o, key.Relation)
+		} else if key.Scope == Leaving && index != 0 {
 			t.tellMoved(Key{Relation: key.Relation, Scope: OneRow, Row: key.Row})
 		}
 	}
@@ -479,6 +481,15 @@ func (t *Table) tellMoved(row Key) {
 	if l := t.locks[row]; l != nil {
 		for _, w := range l.queue {
 			w.moved = true
+		}
+	}
+}
+
+// tellManyMoved is tellMoved for all who wait for the rows that an owner has of a table.
+func (t *Table) tellManyMoved(o *owner, relation uint32) {
+	for _, other := range t.owners { // in any order: each for itself
+		if w := other.waiter; w != nil && w.lock.key.Relation == relation && o.holds[w.lock.key] != nil {
+			w.moved = w.moved || w.lock.key.ofRows() || w.lock.key.Scope == AllRows
 		}
 	}
 }

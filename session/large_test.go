@@ -239,3 +239,22 @@ func TestReplacementOfYieldingWritesLosesNothing(t *testing.T) {
 		sqltest.Expect(t, other, "SELECT n FROM t WHERE id = 1", "11")
 	})
 }
+
+// TestWaiterFollowsManyKeys: a statement that waits while many rows get other keys finds its row, or else fails.
+func TestWaiterFollowsManyKeys(t *testing.T) {
+	for rows, want := range map[string]string{"40000": "-39000", "100001": "ERROR 40001"} {
+		t.Run(rows, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				node := sqltest.StartWith(t, 1, sqltest.Options{Unchecked: true}).Nodes[0]
+				large, waiter := node.Connect(), node.Connect()
+				must(t, large, "CREATE TABLE t (id int PRIMARY KEY, code int, n int); INSERT INTO t SELECT i, i FROM generate_series(1, "+rows+") i")
+				must(t, large, "BEGIN; UPDATE t SET id = -id")
+				answer := sqltest.Later(t, waiter, "UPDATE t SET n = 1 WHERE code = 39000 RETURNING id")
+				must(t, large, "COMMIT")
+				if got := <-answer; got != want {
+					t.Errorf("the UPDATE gives %q, want %q", got, want)
+				}
+			})
+		})
+	}
+}

@@ -127,7 +127,7 @@ func (s *Store) rehearse(ctx context.Context, p Patch, equip func(*sqlite.Conn, 
 	}
 	w.Conn.PostponeKeys()
 	err = x.runPatch(p, func() {
-		if x.footprint != nil && len(x.footprint.moves) > 2*movesMax {
+		if x.footprint != nil && !x.footprint.thin() {
 			x.footprint = nil
 		}
 	})

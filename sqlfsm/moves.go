@@ -48,8 +48,38 @@ func updateKind(op *raftlog.Operation) ChangeKind {
 	return UpdatedNoKey
 }
 
-// movesMax is how many a node remembers at least.
-const movesMax = 1 << 15
+const (
+	// movesMax is how many departures and arrivals a node remembers at least, and updatesMax how many updates in place.
+	movesMax   = 1 << 18
+	updatesMax = 1 << 15
+	// FollowedRowsMax is how many rows one transaction may delete or give other rowids, so that Store.Follow is sure to know them all.
+	FollowedRowsMax = 100_000
+)
+
+// remembered has the moves of one sort after an entry, in their order.
+type remembered struct {
+	moves []move
+	since raftlog.Index
+}
+
+// add appends a move, and forgets old ones if there are twice as many as it has to keep.
+func (r *remembered) add(m move, keep int) {
+	if cut := len(r.moves) - keep; cut >= keep {
+		r.since = r.moves[cut-1].index
+		r.moves = slices.Delete(r.moves, 0, cut)
+	}
+	r.moves = append(r.moves, m)
+}
+
+// after returns those of the entries after an index.
+func (r *remembered) after(index raftlog.Index) []move {
+	at, _ := slices.BinarySearchFunc(r.moves, index+1, func(m move, index raftlog.Index) int { return cmp.Compare(m.index, index) })
+	return r.moves[at:]
+}
+
+func (r *remembered) dropAfter(index raftlog.Index) {
+	r.moves = r.moves[:len(r.moves)-len(r.after(index))]
+}
 
 // moveLog has the moves of the group that is being applied.
 type moveLog struct {
@@ -90,6 +120,15 @@ func (l *moveLog) add(other moveLog) {
 	l.landed = l.left
 }
 
+// thin forgets the updates in place if the log has grown long. It tells whether the other moves are few enough to be kept.
+func (l *moveLog) thin() bool {
+	if len(l.moves) <= movesMax+updatesMax {
+		return true
+	}
+	l.moves = slices.DeleteFunc(l.moves, func(m move) bool { return m.stays })
+	return len(l.moves) <= movesMax
+}
+
 // settle follows an entry that began when there were so many moves. Its own are kept with an index, or dropped with 0.
 func (l *moveLog) settle(before int, index raftlog.Index) {
 	if l.landed = l.left; index == 0 {
@@ -107,11 +146,14 @@ func (r *recentChanges) noteMoves(l *moveLog) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.moves = append(r.moves, l.moves...); len(r.moves) > 2*movesMax {
-		cut := len(r.moves) - movesMax
-		r.movesSince, r.moves = r.moves[cut-1].index, slices.Clone(r.moves[cut:])
+	for _, m := range l.moves {
+		if m.stays {
+			r.updates.add(m, updatesMax)
+		} else {
+			r.moves.add(m, movesMax)
+		}
 	}
-	if l.moves = l.moves[:0]; cap(l.moves) > movesMax {
+	if l.moves = l.moves[:0]; cap(l.moves) > updatesMax {
 		l.moves = nil
 	}
 }
@@ -120,13 +162,8 @@ func (r *recentChanges) noteMoves(l *moveLog) {
 func (r *recentChanges) dropMovesAfter(index raftlog.Index) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.moves = r.moves[:len(r.moves)-len(r.movesAfter(index))]
-}
-
-// movesAfter returns those that are remembered of the entries after an index. The mutex is held.
-func (r *recentChanges) movesAfter(index raftlog.Index) []move {
-	at, _ := slices.BinarySearchFunc(r.moves, index+1, func(m move, index raftlog.Index) int { return cmp.Compare(m.index, index) })
-	return r.moves[at:]
+	r.moves.dropAfter(index)
+	r.updates.dropAfter(index)
 }
 
 // Changes gives take the rows that the node remembers to have been updated or deleted after a state, with the entry that did it.
@@ -134,9 +171,11 @@ func (s *Store) Changes(index raftlog.Index, take func(row RowID, by raftlog.Ind
 	r := &s.recent
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	for _, m := range r.movesAfter(index) {
-		if !m.arrives {
-			take(RowID{m.relation, m.row}, m.index, m.kind)
+	for _, moves := range [...][]move{r.updates.after(index), r.moves.after(index)} {
+		for _, m := range moves {
+			if !m.arrives {
+				take(RowID{m.relation, m.row}, m.index, m.kind)
+			}
 		}
 	}
 }
@@ -151,13 +190,13 @@ func (s *Store) Follow(relation uint32, rows []int64, from, to raftlog.Index) (n
 	r, underWay := &s.recent, map[uint64]int64{}
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	for _, m := range r.movesAfter(from) {
-		if from < max(r.since, r.movesSince) || m.index > to {
+	for _, m := range r.moves.after(from) {
+		if from < max(r.since, r.moves.since) || m.index > to {
 			break
 		}
 		if origin, ours := underWay[m.ticket]; ours && m.arrives {
 			origins[m.row] = origin
-		} else if origin, ours := origins[m.row]; ours && !m.arrives && !m.stays && m.relation == relation {
+		} else if origin, ours := origins[m.row]; ours && !m.arrives && m.relation == relation {
 			delete(origins, m.row)
 			underWay[m.ticket] = origin
 		}

@@ -20,8 +20,7 @@ type recentChanges struct {
 	system   raftlog.Index            // of any table of the system
 	analyzed raftlog.Index
 
-	moves      []move // all after movesSince, in their order
-	movesSince raftlog.Index
+	moves, updates remembered
 }
 
 // recentMax bounds the relations that are known: temporary ones come and go.
@@ -34,7 +33,8 @@ const firstUserOID = 16384
 func (r *recentChanges) begin(index raftlog.Index) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.since, r.analyzed, r.last, r.moves = index, index, map[uint32]raftlog.Index{}, nil
+	r.since, r.analyzed, r.last = index, index, map[uint32]raftlog.Index{}
+	r.moves, r.updates = remembered{}, remembered{}
 	r.churn = map[uint32]int64{}
 }
 
@@ -43,7 +43,8 @@ func (r *recentChanges) noteSchema(altered []uint32, index raftlog.Index) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if len(r.last) > recentMax {
-		r.since, r.last, r.moves = index, map[uint32]raftlog.Index{}, nil
+		r.since, r.last = index, map[uint32]raftlog.Index{}
+		r.moves, r.updates = remembered{}, remembered{}
 		clear(r.churn)
 		return
 	}

@@ -47,6 +47,9 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	if err := t.lockReplaced(ctx, &a); err != nil {
 		return err
 	}
+	if err := t.warnWaiters(ctx, &a); err != nil {
+		return err
+	}
 	if err := t.checkReads(ctx, false); err != nil {
 		return err
 	}
@@ -204,6 +207,7 @@ func (t *Transaction) worthSendingAhead(ctx context.Context) (a sentAhead, err e
 	for i := range a.sizes.Tables {
 		table := &a.sizes.Tables[i]
 		table.Streamed = a.slots == 0 && table.Changes.Rows() > 0
+		table.Followed = table.Changes.Moved > 0 && !t.private(table.OID) && a.sizes.AreFollowed()
 		if err := t.measureTable(newest, cat, table); err != nil {
 			return a, err
 		}
@@ -240,6 +244,18 @@ func (t *Transaction) lockReplaced(ctx context.Context, a *sentAhead) error {
 		}
 	}
 	return t.followNewest(ctx)
+}
+
+// warnWaiters has those fail who wait for rows of a table in which they cannot follow the rows that have got other rowids.
+func (t *Transaction) warnWaiters(ctx context.Context, a *sentAhead) error {
+	var items []locks.Item
+	for _, table := range a.sizes.Tables {
+		if table.Changes.Moved > 0 && (!table.Followed || slices.Contains(a.Whole, table.OID)) && !t.private(table.OID) {
+			items = append(items, locks.OnManyLeaving(table.OID))
+		}
+	}
+	_, err := t.request(ctx, locks.Request{Items: items, Patience: t.settings.CommitTimeout})
+	return err
 }
 
 // replacement is the content of some tables on its way to the log.

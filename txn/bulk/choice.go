@@ -3,6 +3,7 @@ package bulk
 import (
 	"slices"
 
+	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/changeset"
 )
@@ -16,6 +17,8 @@ type Table struct {
 	Postings int64
 	// Streamed tells that the change stream needs each row that has changed. A table that is replaced shows none.
 	Streamed bool
+	// Followed tells that others may wait for rows which have got other rowids. A table that is replaced does not show where these are.
+	Followed bool
 	// Unlike tells that a copy would have other keys than apply computes for one of its indexes.
 	Unlike bool
 }
@@ -62,7 +65,7 @@ func Choose(s Sizes, patchable func(Choice) func(table uint32) bool) Choice {
 		t := &s.Tables[i]
 		switch tables[t.OID] = t; {
 		case t.work() < long/partsMax:
-		case t.Size.Bytes > copyFactor*t.work() || t.Streamed || t.Unlike:
+		case t.Size.Bytes > copyFactor*t.work() || t.Streamed || t.Unlike || t.Followed:
 			c.Patched = append(c.Patched, t.OID)
 		default:
 			c.Whole = append(c.Whole, t.OID)
@@ -120,4 +123,13 @@ func (s Sizes) MayBeLong() bool {
 // OnlyDeletes tells whether no row is written.
 func (s Sizes) OnlyDeletes() bool {
 	return !slices.ContainsFunc(s.Tables, func(t Table) bool { return t.Changes.Inserted+t.Changes.Updated > 0 || t.Changes.Builds })
+}
+
+// AreFollowed tells whether few enough rows have left their places for the nodes to remember them all.
+func (s Sizes) AreFollowed() bool {
+	var rows int64
+	for _, t := range s.Tables {
+		rows += t.Changes.Moved + t.Changes.Deleted
+	}
+	return rows <= sqlfsm.FollowedRowsMax
 }

@@ -135,6 +135,7 @@ func (w *writer) replace(rows []*tablewriter.Change) error {
 	}
 	w.tally.Updated += int64(len(rows))
 	if deletion.Moves {
+		w.tally.Moved += int64(len(rows))
 		if err := w.append(deletion, rows, nil); err != nil {
 			return err
 		}

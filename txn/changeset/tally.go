@@ -12,6 +12,8 @@ import (
 // Weight is how much was done to the rows of a table.
 type Weight struct {
 	Inserted, Updated, Deleted int64
+	// Moved counts the updates that give their rows other rowids.
+	Moved int64
 	// Bytes is about the size of the changes in the log, and Stored that of the whole rows which they write or take away.
 	Bytes, Stored int64
 	// Jumps counts the changes that were far from the one before, and so have a page of their own.
@@ -24,7 +26,7 @@ type Weight struct {
 func (w Weight) Rows() int64 { return w.Inserted + w.Updated + w.Deleted }
 
 func (w Weight) plus(b Weight) Weight {
-	return Weight{w.Inserted + b.Inserted, w.Updated + b.Updated, w.Deleted + b.Deleted, w.Bytes + b.Bytes, w.Stored + b.Stored, w.Jumps + b.Jumps, w.Builds || b.Builds}
+	return Weight{w.Inserted + b.Inserted, w.Updated + b.Updated, w.Deleted + b.Deleted, w.Moved + b.Moved, w.Bytes + b.Bytes, w.Stored + b.Stored, w.Jumps + b.Jumps, w.Builds || b.Builds}
 }
 
 // Tally is what the transaction has done to a table between two Statements. It has no rows for a table that was only read.
