@@ -17,7 +17,7 @@ import (
 //	wait    byte
 //	want    uvarint
 //	width   uvarint
-//	flags   uvarint   1 yields, 2 wary, 4 jumps, 8 inherits, 16 only follows
+//	flags   uvarint   1 yields, 2 wary, 4 jumps, 8 inherits, 16 only follows, 32 repeats
 //	seen    uvarint   Request.Seen; of opUndo: the round
 //	only    an owner: its node as uvarint length and bytes, and uvarint
 //
@@ -32,7 +32,7 @@ import (
 // The answer to opAcquire:
 //
 //	outcome    byte
-//	flags      byte     1 waited, 2 held follows, 4 moved, 8 began follows, 16 for update follows, 32 inherited follows
+//	flags      byte     1 waited, 2 held follows, 4 moved, 8 began follows, 16 for update follows, 32 inherited follows, 64 all repeat
 //	missed     uvarint
 //	committed  uvarint
 //	unknown    uvarint
@@ -87,7 +87,7 @@ func (m *message) encode() []byte {
 		run = m.gates.run
 	}
 	b := appendText(append(make([]byte, 0, 64+8*len(r.Items)), m.op), run)
-	flags := flag(r.Yields) | flag(r.Wary)<<1 | flag(r.Jumps)<<2 | flag(r.Inherits)<<3 | flag(r.Only != Owner{})<<4
+	flags := flag(r.Yields) | flag(r.Wary)<<1 | flag(r.Jumps)<<2 | flag(r.Inherits)<<3 | flag(r.Only != Owner{})<<4 | flag(r.Repeats)<<5
 	b = appendNumbers(b, m.owner.ID, index, uint64(r.Wait), uint64(r.Want), uint64(r.Width), uint64(flags), cmp.Or(m.round, uint64(r.Seen)))
 	if r.Only != (Owner{}) {
 		b = appendOwner(b, r.Only)
@@ -150,7 +150,7 @@ func decodeMessage(b []byte) (message, error) {
 		return m, errBadMessage
 	}
 	r.Wait, r.Want, r.Width = Wait(wait), int(want), int(width)
-	r.Yields, r.Wary, r.Jumps, r.Seen = flags&1 != 0, flags&2 != 0, flags&4 != 0, raftlog.Index(seen)
+	r.Yields, r.Wary, r.Jumps, r.Repeats, r.Seen = flags&1 != 0, flags&2 != 0, flags&4 != 0, flags&32 != 0, raftlog.Index(seen)
 	if m.op == opUndo {
 		m.round, r.Seen = seen, 0
 	}
@@ -282,7 +282,7 @@ func flag(on bool) byte {
 }
 
 func (g *Grant) encode() []byte {
-	b := append(make([]byte, 0, 24+len(g.Held)), byte(g.Outcome), flag(g.Waited)|flag(g.Held != nil)<<1|flag(g.Moved)<<2|flag(g.Began != 0)<<3|flag(g.ForUpdate != 0)<<4|flag(g.Inherited != nil)<<5)
+	b := append(make([]byte, 0, 24+len(g.Held)), byte(g.Outcome), flag(g.Waited)|flag(g.Held != nil)<<1|flag(g.Moved)<<2|flag(g.Began != 0)<<3|flag(g.ForUpdate != 0)<<4|flag(g.Inherited != nil)<<5|flag(g.AllRepeat)<<6)
 	b = appendNumbers(b, uint64(g.at), uint64(g.committed), uint64(g.unknown))
 	if g.Began != 0 {
 		b = appendNumbers(b, uint64(g.Began))
@@ -307,7 +307,7 @@ func decodeGrant(b []byte, r *Request) (Grant, error) {
 	d := reader{b: b}
 	g := Grant{Outcome: Outcome(d.byte())}
 	flags, at := d.byte(), d.uvarint()
-	g.Waited, g.Moved, g.at = flags&1 != 0, flags&4 != 0, int(at)
+	g.Waited, g.Moved, g.AllRepeat, g.at = flags&1 != 0, flags&4 != 0, flags&64 != 0, int(at)
 	g.committed, g.unknown = raftlog.Index(d.uvarint()), raftlog.Index(d.uvarint())
 	if flags&8 != 0 {
 		g.Began = raftlog.Index(d.uvarint())

@@ -144,8 +144,9 @@ func (t *Table) deadlocked(o *owner) bool {
 		if edges == nil {
 			return false
 		}
-		if o.waiter.mode == SIRead || o.waiter.mode == Landing || !t.open(edges) {
-			break // these two go on without their lock
+		if o.waiter.mode == SIRead || o.waiter.mode == Landing || !t.open(edges) { // These two modes go on without their lock.
+			o.waiter.grant.AllRepeat = !slices.ContainsFunc(edges, func(e edge) bool { return e.from == nil || !e.from.owner.request.Repeats })
+			break
 		}
 	}
 	return true

@@ -124,6 +124,8 @@ type Request struct {
 	// may overtake their owner. It is for such statements themselves while a gate is closed, which
 	// would otherwise keep it closed for each other for ever.
 	Yields bool
+	// Repeats tells that the owner can begin again without its client noticing.
+	Repeats bool
 	// Seen is the state on which the owner has found the rows, or 0. With it the request may end as Outdated (outdated.go).
 	Seen raftlog.Index
 	// Wary, with Seen, tells that the request does not begin to wait if it is outdated.
@@ -176,6 +178,8 @@ type Grant struct {
 	Waited  bool   // another owner had one of the locks meanwhile
 	Moved   bool   // and has moved that row to another partition
 	Rivals  []Item // the claims that others had before in the groups of the request's own
+	// AllRepeat, with Deadlock, tells that all requests in the circle have Request.Repeats.
+	AllRepeat bool
 	// Began, with Waited, is an entry that was not before the last write to the table of the request's first row when
 	// it came. What later entries did to that table was committed during the wait. It is 0 where that is not known.
 	Began raftlog.Index
@@ -195,6 +199,7 @@ func (g *Grant) AsNewAs() raftlog.Index { return max(g.committed, g.unknown) }
 // Join adds the grant of another part of the same request.
 func (g *Grant) Join(other Grant) {
 	g.Outcome, g.Missed, g.Waited = other.Outcome, other.Missed, g.Waited || other.Waited
+	g.AllRepeat = other.AllRepeat
 	g.Moved, g.Rivals = g.Moved || other.Moved, append(g.Rivals, other.Rivals...)
 	g.committed, g.unknown, g.Began = max(g.committed, other.committed), max(g.unknown, other.unknown), max(g.Began, other.Began)
 	g.ForUpdate, g.Inherited = max(g.ForUpdate, other.ForUpdate), cmp.Or(other.Inherited, g.Inherited)

@@ -1,6 +1,9 @@
 package session_test
 
 import (
+	"fmt"
+	"strconv"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -126,4 +129,36 @@ func TestLoneHeirReturnsCommittedValues(t *testing.T) {
 			h.Errorf("the UPDATE returns %q, want %q", got, want)
 		}
 	})
+}
+
+// TestHeldWritesOnHotRows: clients that never retry write the same rows in any order. None gets an error, and no change is lost.
+func TestHeldWritesOnHotRows(t *testing.T) {
+	const clients, rounds = 6, 20
+	for name, write := range map[string]string{
+		"two rows":      "UPDATE t SET n = n + 1 WHERE id = %d; UPDATE t SET n = n WHERE id = %d",
+		"upserts":       "INSERT INTO t (id, n) VALUES (%d, 1), (%d, 0) ON CONFLICT (id) DO UPDATE SET n = t.n + excluded.n",
+		"notifications": "NOTIFY c; UPDATE t SET n = n + 1 WHERE id = %d; SELECT pg_notify('c', '%d')",
+		"versions":      "UPDATE t SET n = n + (nextval('t_id_seq') > version)::int, version = lastval() WHERE id = %d AND id <> %d",
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := sqltest.Start(t, 3)
+				first := c.Nodes[0].Connect()
+				must(t, first, heldSchema+", ('b'); ALTER TABLE t ADD version int DEFAULT 0")
+				time.Sleep(time.Minute)
+				var all sync.WaitGroup
+				for i := range clients {
+					conn := c.Nodes[i%3].Connect()
+					must(t, conn, "SET default_transaction_isolation = serializable")
+					all.Go(func() {
+						for range rounds {
+							sqltest.Expect(t, conn, fmt.Sprintf(write, 1+i%2, 2-i%2), "")
+						}
+					})
+				}
+				all.Wait()
+				sqltest.Expect(t, first, "SELECT sum(n) FROM t", strconv.Itoa(clients*rounds))
+			})
+		})
+	}
 }

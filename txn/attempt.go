@@ -63,6 +63,9 @@ type attempt struct {
 // errRefused ends an attempt that has to be made again.
 var errRefused = rowlocks.ErrUpdated()
 
+// errCircle ends an attempt that is in a deadlock with nothing but other attempts.
+var errCircle = rowlocks.ErrDeadlock()
+
 // commitHeld commits a transaction that has held writes, and answers them.
 func (t *Transaction) commitHeld(ctx context.Context) error {
 	a := &t.attempt
@@ -78,7 +81,9 @@ func (t *Transaction) commitHeld(ctx context.Context) error {
 		if err != nil && a.placeholders != nil { // Its rows have no true values.
 			a.results = nil
 		}
-		if !conflicts(err) || number == retriesMax {
+		if errors.Is(err, errCircle) { // The others go on now, so this run does not count.
+			number--
+		} else if !conflicts(err) || number == retriesMax {
 			return answer(a.writes, a.results, err)
 		}
 		if err := a.undo(ctx, errors.Is(err, errLocksLost)); err != nil {
@@ -133,7 +138,7 @@ func (a *attempt) chooseLocks(ctx context.Context) error {
 	}
 	var tables []uint32
 	for _, w := range a.writes {
-		if p := w.portal.Plan; !p.Temporary && !slices.Contains(tables, p.Target) {
+		if p := w.portal.Plan; p.Target != 0 && !p.Temporary && !slices.Contains(tables, p.Target) {
 			tables = append(tables, p.Target)
 		}
 	}
@@ -173,8 +178,8 @@ func (a *attempt) runOptimistic(ctx context.Context) error {
 	if a.caution == anyState && !a.some(differs) {
 		a.placeholders = placeholder.New(serial)
 	}
-	failure := a.runEach(ctx, a.tx.runModify)
-	if a.caution == freshState || failure == nil && !a.leavesRows() || ctx.Err() != nil {
+	failure := a.runEach(ctx, a.writeUnlocked)
+	if a.caution == freshState || failure == nil && !a.leavesRows() && a.tx.changes.Writes() || ctx.Err() != nil {
 		return failure
 	}
 	if err := a.confirmState(ctx); err != nil {
@@ -184,12 +189,23 @@ func (a *attempt) runOptimistic(ctx context.Context) error {
 	return failure
 }
 
+// writeUnlocked runs one write of an optimistic attempt.
+func (a *attempt) writeUnlocked(ctx context.Context, p *Portal) (raftlog.StatementResult, error) {
+	switch {
+	case p.Plan.Modify != nil:
+		return a.tx.runModify(ctx, p)
+	case p.Plan.Executable:
+		return a.tx.runQuery(ctx, p)
+	}
+	return a.tx.writeNow(ctx, p)
+}
+
 // takeState gives an optimistic attempt its state. An INSERT does not wait for its client's last write, which could only make it fail.
 func (a *attempt) takeState(ctx context.Context) (err error) {
 	t := a.tx
 	if a.caution == freshState {
 		err = t.reach(ctx, raftlog.Interest{})
-	} else if a.some(func(p *plans.Plan) bool { return !p.InsertsValues() }) {
+	} else if a.some(func(p *plans.Plan) bool { return p.Target != 0 && !p.InsertsValues() }) {
 		err = t.reachIndex(ctx, t.index)
 	}
 	if err != nil {
@@ -257,13 +273,13 @@ func (a *attempt) complete(e *raftlog.Entry) {
 func (a *attempt) conclude(result *raftlog.Result) error {
 	if p := a.placeholders; p != nil {
 		a.tx.node.Values.Forget(p.Sequence())
-		switch values := p.Resolve(result); {
-		case result.Status != raftlog.Applied:
+		for _, d := range result.Draws {
+			a.tx.noteDrawn(d.Sequence, d.Value)
+		}
+		if values := p.Resolve(result); result.Status != raftlog.Applied {
 			a.drawn.Values = map[uint32][]int64{p.Sequence(): values}
-		case values == nil:
+		} else if values == nil {
 			return pgerr.New(pgerr.InternalError, "the rows were inserted, but the log has not told their serial numbers")
-		default:
-			a.tx.noteDrawn(p.Sequence(), values[len(values)-1])
 		}
 	}
 	switch result.Status {
@@ -309,6 +325,9 @@ func (a *attempt) undo(ctx context.Context, lost bool) (err error) {
 	}
 	return err
 }
+
+// attempting tells whether the client is committing held writes.
+func (c *Client) attempting() bool { return c.tx != nil && c.tx.attempt.writes != nil }
 
 // isLone tells whether the attempt has one write, whose client sees nothing of it unless it commits.
 func (a *attempt) isLone() bool {

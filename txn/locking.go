@@ -219,6 +219,7 @@ func (c *Client) request(ctx context.Context, r locks.Request) (g locks.Grant, e
 			return g, nil
 		}
 	}
+	r.Repeats = c.attempting()
 	if r.Wait == locks.Block && c.settings.LockTimeout > 0 {
 		r.Wait = locks.Fail
 		if g = c.locks.Acquire(ctx, r); g.Outcome != locks.Busy {
@@ -269,6 +270,9 @@ func (c *Client) limitLock(ctx context.Context) (limited context.Context, done f
 
 // lockError is the error of a request that was not granted.
 func (c *Client) lockError(ctx context.Context, g locks.Grant) error {
+	if g.AllRepeat {
+		return errCircle
+	}
 	return rowlocks.Refusal(ctx, g, c.Catalog)
 }
 

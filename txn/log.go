@@ -131,7 +131,7 @@ func (c *Client) freshen(ctx context.Context) error {
 // reach waits until this node is as new as the session's consistency level asks, for a query.
 func (c *Client) reach(ctx context.Context, in raftlog.Interest) error {
 	log, consistency := c.node.Log, c.settings.ReadConsistency
-	if c.tx != nil && c.tx.attempt.writes != nil { // The setting is about what a client reads, and not about such writes.
+	if c.attempting() { // The setting is about what a client reads, and not about such writes.
 		consistency = settings.Linearizable
 	}
 	var needed raftlog.Index

@@ -149,7 +149,7 @@ func (t *Transaction) drawShared(oid uint32) (int64, error) {
 	if !again {
 		run.drew, expected = append(run.drew, oid), max(run.plan.NamedRows, t.attempt.rowsDrawing(oid))
 	}
-	if (again || expected > 1) && !slices.Contains(t.drewMany, oid) {
+	if again && !run.plan.Bounded && !slices.Contains(t.drewMany, oid) {
 		t.drewMany = append(t.drewMany, oid)
 	}
 	return t.node.Values.Next(t.Running(), &t.drawn.statement, oid, expected, t.settings.CommitTimeout)

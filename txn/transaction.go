@@ -57,7 +57,7 @@ type Transaction struct {
 	files  []interface{ Close() } // temporary ones that last as long as it does
 	// usedTemporary tells that it has used a temporary object, also in statements that are undone.
 	usedTemporary bool
-	// drewMany are the shared sequences of which one statement has drawn several values.
+	// drewMany are the shared sequences of which a statement has drawn several values without knowing how many it needs.
 	drewMany []uint32
 	// ending follows all other operations of its entry.
 	ending []raftlog.Operation

@@ -71,7 +71,11 @@ func (c *Client) writeAlone(ctx context.Context, p *Portal) (raftlog.StatementRe
 		t, answer := c.Begin(Implicit), new(keptAnswer)
 		t.keepsLocks = t.oneSnapshot()
 		t.changes.GuessesRowIDs = p.Plan.NamesCtid && attempt <= retriesMax/2 // A provisional ctid would be of no use to its client.
-		result, later, err := t.write(ctx, p, func() Answer { return answer })
+		var hold func() Answer
+		if p.Plan.Modify != nil { // The others lock no rows in any case.
+			hold = func() Answer { return answer }
+		}
+		result, later, err := t.write(ctx, p, hold)
 		if err != nil {
 			c.Rollback()
 		} else if err = c.Commit(ctx); later {

@@ -153,7 +153,7 @@ type Writing struct {
 	// NamedRows is how many rows the text of a Bounded write names.
 	NamedRows int
 	// SelfContained tells that such a write reads no other rows but their parents, and that nothing follows from it: no trigger, no action
-	// of a foreign key, and no effect that a rollback would leave.
+	// of a foreign key, and no effect that a rollback would leave. NOTIFY counts as such a write, and so does a query without tables that draws or notifies.
 	SelfContained bool
 	ByRowID       bool              // such a write names its one row by a key that is the SQLite rowid
 	Conditional   bool              // its WHERE asks for more than the key

@@ -32,6 +32,7 @@ func (a planner) describeBounded(st *Statement, q *tree.Query, changes []*RowCha
 	}
 	st.SelfContained = mayRunTwice(q, found.Effects)
 	if changes[0].Event != catalog.OnInsert {
+		st.SelfContained = st.SelfContained && !found.Effects.Has(effect.Draws) // A newer version of the row needs a later value.
 		st.ByRowID = rowIDOf(w.Target, q.Where).Known()
 		st.Conditional = len(tree.Conjuncts(q.Where)) > tree.FixedKeyWidth(w.Target, q.Where)
 		w.SetsFirst = found.Volatile && a.explained == nil
@@ -49,13 +50,20 @@ func hasConsequences(c *RowChange) bool {
 // mayRunTwice tells whether nobody notices a run of a write that is rolled back, if the next run gets the same values of sequences.
 func mayRunTwice(q *tree.Query, effects effect.Set) bool {
 	const harmless = effect.Reads | effect.Changes | effect.Draws | effect.AsksDrawn | effect.AsksSettings | effect.Notifies
-	if effects&^harmless != effect.AsksSession {
+	if effects.Has(effect.Draws) && tree.QueryContains(q, setsSequence) {
+		return false
+	} else if effects&^harmless != effect.AsksSession {
 		return effects&^harmless == 0
 	}
 	return tree.QueryContains(q, readsClock) && !tree.QueryContains(q, func(x tree.Expr) bool {
 		f, calls := x.(*tree.Call)
 		return calls && f.Fn.Effects.Has(effect.AsksSession) && !readsClock(x)
 	})
+}
+
+func setsSequence(x tree.Expr) bool {
+	f, calls := x.(*tree.Call)
+	return calls && f.Fn.Name == "setval"
 }
 
 func readsClock(x tree.Expr) bool {

@@ -180,10 +180,6 @@ func (e *emitter) call(x *tree.Call) {
 		return
 	}
 	args := shown(x.Fn.Name, x.Args)
-	if e.common.Configures && x.Fn.Name == "current_setting" && e.anchor != nil { // SQLite computes a call with constants only once
-		args = slices.Clone(args)
-		args[0] = &tree.Template{SQL: "iif(1, $1, drandom())", Args: []tree.Expr{args[0]}}
-	}
 	e.s("(")
 	e.expand(x.Fn.SQL, args, x.OID, x.Variadic, false)
 	e.s(")")
