@@ -9,7 +9,8 @@ import "slices"
 // A request that Inherits then gets the lock beside that holder, and the values with it (controlled lock violation; Graefe and
 // others, 2013). The heir's entry comes later in the log and applies only to these values, so it cannot commit without the first.
 //
-// All other requests wait for every holder, as they always do, and no heir overtakes them. A new leader knows of no offers. An owner's
+// All other requests wait for every holder, as they always do, and no heir overtakes them. A new leader takes no offers of the holders that it has
+// adopted. It does not know which of them is the last heir, and two heirs of one offer would refuse each other. An owner's
 // next request withdraws its offers, since it is evidently not on its way through the log any more.
 
 // Offer is a row that its holder has changed under ForNoKeyUpdate.
@@ -40,7 +41,7 @@ func (t *Table) Offer(name Owner, offers []Offer) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	o := t.owners[name]
-	if o == nil {
+	if o == nil || o.adopted {
 		return
 	}
 	o.offers = offers

@@ -121,3 +121,18 @@ func TestReplacedRowIsNotInherited(t *testing.T) {
 		h.waits(h.update(2))
 	})
 }
+
+// TestAdoptedHoldersOfferNothing: a new leader hears of an heir before the holder from which that has inherited.
+func TestAdoptedHoldersOfferNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h, it := handOver{t, NewTable()}, Item{Key: row(1), Mode: ForNoKeyUpdate}
+		h.table.Adopt([]Held{{nth(2), it, true}, {nth(1), it, true}})
+		h.offer(2, "second")
+		h.offer(1, "first")
+		next := h.update(3)
+		h.waits(next)
+		h.table.Release(nth(1), 6)
+		h.table.Release(nth(2), 7)
+		h.inherits(next, 0, "")
+	})
+}

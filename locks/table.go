@@ -37,6 +37,7 @@ type owner struct {
 	waiter  *waiter                // nil while it waits for nothing
 	request *Request               // the one that is being served; an earlier one is given up
 	offers  []Offer                // since its last request (handover.go)
+	adopted bool                   // its node has handed in locks of rows that it changes
 	gaveUp  uint64                 // the number of the last request that it has given up
 	lapse   *time.Timer            // ends its SIRead locks; nil while it has none
 
@@ -389,6 +390,7 @@ func (t *Table) Adopt(list []Held) {
 			t.hold(t.lock(h.Item.Key.allRows()), o, h.Item.Mode.intention())
 		}
 		t.hold(t.lock(h.Item.Key), o, h.Item.Mode)
+		o.adopted = o.adopted || h.Item.Mode == ForNoKeyUpdate
 		t.noteClaim(o, h.Item)
 		for g := range h.Item.closes {
 			o.gates[g] = struct{}{}
