@@ -91,7 +91,7 @@ func (s *Session) callArguments(ctx context.Context, p *txn.Portal, i int) ([]ty
 		return args, nil
 	}
 	return args, s.callRows(ctx, p, i, len(args), func(row []types.Value) error {
-		copy(args, cloneRow(row))
+		copy(args, types.CloneRow(row))
 		return nil
 	})
 }

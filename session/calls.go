@@ -100,7 +100,7 @@ var _ builtin.FunctionCaller = (*functions)(nil)
 func (f *functions) CallFunction(callee builtin.Callee, args []types.Value) (v types.Value, err error) {
 	defer f.client.Calling(f.isStable(callee))()
 	err = f.client.Amid(func(ctx context.Context) error {
-		got, err := (*Session)(f).callFunction(ctx, callee, cloned(args), nil)
+		got, err := (*Session)(f).callFunction(ctx, callee, types.CloneRow(args), nil)
 		if err == nil {
 			v = got.Value
 		}
@@ -120,7 +120,7 @@ func (f *functions) CallSet(callee builtin.Callee, defined []byte, args []types.
 	set := &rowQueue{space: f.client.Space(), room: (*Session)(f).resultBytes()}
 	defer f.client.Calling(f.isStable(callee))()
 	err := f.client.Amid(func(ctx context.Context) error {
-		return (*Session)(f).callSet(ctx, callee, defined, cloned(args), set.add)
+		return (*Session)(f).callSet(ctx, callee, defined, types.CloneRow(args), set.add)
 	})
 	if err != nil {
 		set.Drop()

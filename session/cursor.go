@@ -263,7 +263,7 @@ func (s *Session) startCursor(ctx context.Context, query *portal) (tables tracke
 	}
 	query.Cursor, query.Sparing = true, true
 	if len(query.Plan.Calls) > 0 {
-		query.Params = cloneRow(query.Params)
+		query.Params = types.CloneRow(query.Params)
 		query.Rows = &unstarted{client: s.client, query: query.Portal}
 		return nil, nil
 	}

@@ -139,7 +139,7 @@ func (s *rowQueue) Next() (row []types.Value, err error) {
 	} else if more, err := s.rest.Next(); !more {
 		return nil, err
 	}
-	return cloneRow(s.rest.store.row), nil
+	return types.CloneRow(s.rest.store.row), nil
 }
 
 // Drop implements builtin.KeptRows and plpgsql.Rest.

@@ -133,7 +133,7 @@ func (f *functions) callSlots(function string, args []types.Value) (v types.Valu
 	}
 	defer f.client.AskAgain()
 	err = f.client.Amid(func(ctx context.Context) (err error) {
-		v, err = call(ctx, cloned(args))
+		v, err = call(ctx, types.CloneRow(args))
 		return err
 	})
 	return v, true, err
@@ -190,7 +190,7 @@ func slotChanges(consumes, binary bool) func(*functions, []types.Value) ([]built
 	return func(f *functions, args []types.Value) (rows []builtin.Row, err error) {
 		defer f.client.AskAgain()
 		err = f.client.Amid(func(ctx context.Context) error {
-			rows, err = (*Session)(f).listChanges(ctx, cloned(args), consumes, binary)
+			rows, err = (*Session)(f).listChanges(ctx, types.CloneRow(args), consumes, binary)
 			return err
 		})
 		return rows, err

@@ -62,7 +62,7 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 	case "pg_isolation_test_session_is_blocked":
 		return f.isBlocked(args[0], args[1])
 	case "pg_restore_relation_stats", "pg_restore_attribute_stats", "pg_clear_relation_stats", "pg_clear_attribute_stats":
-		return f.inTransaction(func(h *functionHost) (types.Value, error) { return h.callRestore(function, cloned(args)) })
+		return f.inTransaction(func(h *functionHost) (types.Value, error) { return h.callRestore(function, types.CloneRow(args)) })
 	case "pg_event_trigger_table_rewrite_oid", "pg_event_trigger_table_rewrite_reason":
 		return f.tableRewrite(function)
 	case "pg_identify_object", "pg_identify_object_as_address":
@@ -70,9 +70,9 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 	case "pg_get_object_address":
 		return f.objectAddress(args)
 	case "pg_get_acl":
-		return f.inTransaction(func(h *functionHost) (types.Value, error) { return h.storedACL(cloned(args)) })
+		return f.inTransaction(func(h *functionHost) (types.Value, error) { return h.storedACL(types.CloneRow(args)) })
 	case "has_largeobject_privilege_id", "has_largeobject_privilege_id_id", "has_largeobject_privilege_name_id":
-		return f.inTransaction(func(h *functionHost) (types.Value, error) { return h.hasLargeObjectPrivilege(cloned(args)) })
+		return f.inTransaction(func(h *functionHost) (types.Value, error) { return h.hasLargeObjectPrivilege(types.CloneRow(args)) })
 	case "pg_trigger_depth":
 		return types.IntValue(int64(f.calls.triggers)), nil
 	case "polyreme_result_types":

@@ -326,14 +326,6 @@ func (h *functionHost) collectRest(p *portal, result *plpgsql.Result) (err error
 	return nil
 }
 
-func cloneRow(row []types.Value) []types.Value {
-	own := make([]types.Value, len(row))
-	for i := range row {
-		own[i] = row[i].Clone()
-	}
-	return own
-}
-
 // planned is the plan of a statement that a function keeps.
 type planned struct {
 	*plans.Plan
@@ -529,7 +521,7 @@ func (h *functionHost) Fetch(how *ast.FetchStmt) (*plpgsql.Result, error) {
 		return result, txn.Failure(h.ctx, err)
 	}
 	return result, c.each(passed, func(row []types.Value) error {
-		result.Rows = append(result.Rows, cloneRow(row))
+		result.Rows = append(result.Rows, types.CloneRow(row))
 		return nil
 	})
 }

@@ -30,7 +30,7 @@ func (f *functions) BeginSet(callee builtin.Callee, defined []byte, args []types
 	}
 	set := &lazySet{defined: defined}
 	defer f.client.Calling(declared.ReadsByCall())()
-	if err := f.client.Amid(func(ctx context.Context) error { return set.begin(ctx, (*Session)(f), callee, cloned(args)) }); err != nil {
+	if err := f.client.Amid(func(ctx context.Context) error { return set.begin(ctx, (*Session)(f), callee, types.CloneRow(args)) }); err != nil {
 		set.Drop()
 		return nil, err
 	}

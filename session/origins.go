@@ -43,7 +43,7 @@ var (
 func (f *functions) callOrigins(name string, args []types.Value) (v types.Value, err error) {
 	defer f.client.AskAgain()
 	err = f.client.Amid(func(ctx context.Context) (err error) {
-		v, err = originCalls[name]((*Session)(f), ctx, cloned(args))
+		v, err = originCalls[name]((*Session)(f), ctx, types.CloneRow(args))
 		return err
 	})
 	return v, err

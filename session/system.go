@@ -19,7 +19,9 @@ import (
 
 // callLargeObject runs a function on large objects for a query that runs.
 func (f *functions) callLargeObject(function string, args []types.Value) (types.Value, error) {
-	return f.inTransaction(func(h *functionHost) (types.Value, error) { return f.calls.objects.Call(h, function, cloned(args)) })
+	return f.inTransaction(func(h *functionHost) (types.Value, error) {
+		return f.calls.objects.Call(h, function, types.CloneRow(args))
+	})
 }
 
 // inTransaction runs a built-in function for a query that runs. What the function opens or locks ends with the transaction.
@@ -35,14 +37,6 @@ func (f *functions) inTransaction(call func(*functionHost) (types.Value, error))
 		return err
 	})
 	return v, err
-}
-
-func cloned(args []types.Value) []types.Value {
-	own := make([]types.Value, len(args))
-	for i := range args {
-		own[i] = args[i].Clone()
-	}
-	return own
 }
 
 // parsed returns the one statement of a text.

@@ -81,10 +81,7 @@ var errInherited = errors.New("the row was inherited")
 
 // inherit runs such an UPDATE on these values. Unless it changes just that row it runs once more, when they are committed.
 func (t *Transaction) inherit(ctx context.Context, p *Portal, look *firstLook) (result raftlog.StatementResult, err error) {
-	from := &inheritance{Inheritance: *look.grant.Inherited, row: look.row, update: &Portal{Plan: p.Plan}, settings: t.settings}
-	for _, v := range p.Params {
-		from.update.Params = append(from.update.Params, v.Clone())
-	}
+	from := &inheritance{Inheritance: *look.grant.Inherited, row: look.row, update: &Portal{Plan: p.Plan, Params: types.CloneRow(p.Params)}, settings: t.settings}
 	before, first := t.changes.Mark(), t.changes.Rows.End()
 	fits, err := t.assume(ctx, from)
 	if fits {

@@ -95,3 +95,12 @@ func Footprint(row []Value) (size int64) {
 	}
 	return size
 }
+
+// CloneRow returns values with memory of their own. The result is never nil.
+func CloneRow(row []Value) []Value {
+	own := make([]Value, len(row))
+	for i := range row {
+		own[i] = row[i].Clone()
+	}
+	return own
+}

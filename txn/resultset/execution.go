@@ -27,11 +27,7 @@ type Execution struct {
 // NewExecution returns one that has not begun. At its end tell is told how it has used the trees.
 func NewExecution(query *planner.Query, source Source, params []types.Value, host exec.Host, tell func(*sqlite.Usage)) *Execution {
 	// The caller may use the memory of the parameters again while the rows are read.
-	own := make([]types.Value, len(params))
-	for i := range params {
-		own[i] = params[i].Clone()
-	}
-	return &Execution{query: query, source: source, params: own, host: host, tell: tell}
+	return &Execution{query: query, source: source, params: types.CloneRow(params), host: host, tell: tell}
 }
 
 // Step computes the next row. The first step pins the state that the query sees.

@@ -145,7 +145,7 @@ func (b *Batch) meet(u *uniqueIndex) (*Rival, error) {
 	if stored == nil || err != nil {
 		return nil, cmp.Or(err, errStaleKey(b.Table))
 	}
-	rival.Columns = cloned(stored[:b.Table.Columns])
+	rival.Columns = types.CloneRow(stored[:b.Table.Columns])
 	if b.Table.Version != descriptor.None {
 		rival.Version = stored[b.Table.Version]
 	}
@@ -188,7 +188,7 @@ func (b *Batch) replace(c *Change, row Row) (whole []types.Value, err error) {
 		}
 	}
 	if c.New != nil && table.RowID != descriptor.None && c.Differs[table.RowID] {
-		c.New = cloned(whole)
+		c.New = types.CloneRow(whole)
 	}
 	b.lockOld(c, mode)
 	return whole, nil

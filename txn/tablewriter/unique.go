@@ -53,7 +53,7 @@ func (b *Batch) probeKeys(c *Change, row []types.Value) error {
 		} else if len(key) == 0 || !u.Definition.Immediate() || slices.ContainsFunc(key, types.Value.IsNull) {
 			continue
 		} else if c.Found { // A part of the key may lie in a page of the table.
-			key = cloned(key)
+			key = types.CloneRow(key)
 		}
 		u.key = key
 		u.rank, u.inBatch = u.search(key)

@@ -43,7 +43,7 @@ func (v *Validator) FirstChild(withParent bool) (found []types.Value, err error)
 		} else if withParent || v.key.Constraint.Match != 'f' || !slices.ContainsFunc(key, func(v types.Value) bool { return !v.IsNull() }) {
 			return nil
 		}
-		found = cloned(key)
+		found = types.CloneRow(key)
 		return errFound
 	})
 	if found != nil {

@@ -131,18 +131,9 @@ func (w *Writer) Fetch(ctx context.Context, table *descriptor.Table, place int64
 	err = w.Host.Read(ctx, nil, func(s State) error {
 		row, err := (&reader{source: s.Own}).row(table, place)
 		if row != nil {
-			columns = cloned(row[:table.Columns])
+			columns = types.CloneRow(row[:table.Columns])
 		}
 		return err
 	})
 	return columns, err
-}
-
-// cloned returns values with memory of their own.
-func cloned(values []types.Value) []types.Value {
-	own := make([]types.Value, len(values))
-	for i := range values {
-		own[i] = values[i].Clone()
-	}
-	return own
 }

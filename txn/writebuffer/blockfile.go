@@ -96,7 +96,7 @@ func (w *runWriter) endBlock() error {
 		return nil
 	}
 	if w.last.key != nil {
-		w.last.key = cloned(w.last.key) // It may be a part of a block that was read.
+		w.last.key = types.CloneRow(w.last.key) // It may be a part of a block that was read.
 	}
 	r.blocks, w.record = append(r.blocks, block{last: w.last, place: r.file.spool.Size()}), record[:0]
 	return r.file.spool.Append(record)

@@ -78,7 +78,7 @@ func (c *cursor) place() (key []types.Value, err error) {
 	if key = make([]types.Value, len(c.own.tree.keys)); len(key) > 0 {
 		err = c.Keys(key)
 	}
-	return append(cloned(key), types.IntValue(c.RowID())), err
+	return append(types.CloneRow(key), types.IntValue(c.RowID())), err
 }
 
 // advance moves the sides that have the entry of the cursor.

@@ -133,16 +133,7 @@ func (in *indexer) add(rowid int64, seq Seq) error {
 	if err := in.entries.buffer.makeRoom(); err != nil {
 		return err
 	}
-	return in.Each(in.row, func(key []types.Value) { in.entries.add(entry{key: cloned(key), rowid: rowid, seq: seq}) })
-}
-
-// cloned returns values with memory of their own.
-func cloned(values []types.Value) []types.Value {
-	own := make([]types.Value, len(values))
-	for i := range values {
-		own[i] = values[i].Clone()
-	}
-	return own
+	return in.Each(in.row, func(key []types.Value) { in.entries.add(entry{key: types.CloneRow(key), rowid: rowid, seq: seq}) })
 }
 
 func sameOrder(a, b storage.Key) bool { return a.Collation == b.Collation && a.Desc == b.Desc }

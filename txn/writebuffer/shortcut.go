@@ -42,7 +42,7 @@ func (c *cursor) seekByShortcut(from bound) (found bool, err error) {
 	t := c.own.tree
 	start, steps := from, t.buffer.steps
 	if s := t.shortcut; s == nil || !s.from.equals(from) || c.own.end < s.end || s.basis != c.basis() {
-		from.key, from.until = cloned(from.key), cloned(from.until)
+		from.key, from.until = types.CloneRow(from.key), types.CloneRow(from.until)
 	} else if s.to == nil {
 		c.own.valid, c.hasStored = false, false
 		return false, nil
