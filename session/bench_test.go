@@ -11,7 +11,7 @@ import (
 // BenchmarkStatements is what the usual ones cost on a node without raft: protocol, session,
 // transaction and SQLite.
 func BenchmarkStatements(b *testing.B) {
-	node := sqltest.Start(b, 1).Nodes[0]
+	node := sqltest.StartWith(b, 1, sqltest.Options{Unchecked: true}).Nodes[0]
 	conn, others := node.Connect(), node.Connect()
 	exec := func(b *testing.B, sql string) {
 		b.Helper()
@@ -19,7 +19,7 @@ func BenchmarkStatements(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
-	exec(b, "CREATE TABLE t(id int PRIMARY KEY, n int); CREATE TABLE log(id serial, n int); INSERT INTO t SELECT i, 0 FROM generate_series(1, 1001) i")
+	exec(b, "CREATE TABLE t(id int PRIMARY KEY, n int); CREATE TABLE log(id serial PRIMARY KEY, n int); INSERT INTO t SELECT i, 0 FROM generate_series(1, 1001) i")
 	exec(b, "CREATE FUNCTION plus(a int) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN a + 1; END'")
 	exec(b, "CREATE FUNCTION found(a int) RETURNS int LANGUAGE plpgsql AS 'DECLARE r int; BEGIN SELECT n INTO r FROM t WHERE id = a; RETURN r; END'")
 	exec(b, "CREATE FUNCTION logged(a int) RETURNS int LANGUAGE plpgsql AS 'BEGIN INSERT INTO log(n) VALUES (a); RETURN a; END'")

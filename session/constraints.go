@@ -34,7 +34,7 @@ func (s *Session) setConstraints(ctx context.Context, p *portal, t *ast.Constrai
 	if err := s.client.Flush(ctx); err != nil {
 		return err
 	}
-	if err := s.client.Tx().SetConstraints(ctx, named, t.Deferred); err != nil {
+	if err := s.client.Tx().Deferred.Set(ctx, named, t.Deferred); err != nil {
 		return err
 	}
 	r.CommandComplete("SET CONSTRAINTS")

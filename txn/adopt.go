@@ -36,22 +36,24 @@ type adoption struct {
 }
 
 // adopting returns adoption.adopted of the transaction's state.
-func (t *Transaction) adopting() *writebuffer.Buffer {
+func (k *keptSnapshot) adopting() *writebuffer.Buffer {
+	t := k.tx
 	if t.state.adopted == nil {
 		t.state.adopted = t.newBuffer(false)
 	}
 	return t.state.adopted
 }
 
-// snapshot returns the schema of the one state of the transaction.
-func (t *Transaction) snapshot() (plans.Snapshot, error) {
-	cat, err := t.catalogOf(t.state)
-	return plans.Snapshot{Catalog: cat, Emptied: t.state.emptied}, err
+// schema returns the schema of the one state of the transaction.
+func (k *keptSnapshot) schema() (plans.Snapshot, error) {
+	cat, err := k.tx.catalogOf(k.tx.state)
+	return plans.Snapshot{Catalog: cat, Emptied: k.tx.state.emptied}, err
 }
 
 // noteEmptied looks at the tables that the transaction has locked for the first time, with the locks after the first n. Of those
 // that were truncated or rewritten since its snapshot it sees no rows.
-func (t *Transaction) noteEmptied(ctx context.Context, n int) error {
+func (k *keptSnapshot) noteEmptied(ctx context.Context, n int) error {
+	t := k.tx
 	if t.state == nil || !t.repeatableRead() || !t.node.Store.Changed([]uint32{catalog.PgClassOID}, t.state.Index) {
 		return nil
 	}
@@ -71,9 +73,10 @@ func (t *Transaction) noteEmptied(ctx context.Context, n int) error {
 	return nil
 }
 
-// planForSnapshot has the plan of p fit the one state that the transaction sees.
-func (t *Transaction) planForSnapshot(ctx context.Context, p *Portal) error {
-	s, err := t.snapshot()
+// plan has the plan of p fit the one state that the transaction sees.
+func (k *keptSnapshot) plan(ctx context.Context, p *Portal) error {
+	t := k.tx
+	s, err := k.schema()
 	if err != nil {
 		return err
 	}
@@ -83,7 +86,7 @@ func (t *Transaction) planForSnapshot(ctx context.Context, p *Portal) error {
 		}
 	}
 	if s.Serves(p.Plan, t.committedUnder(p.Plan.Catalog)) {
-		return t.adopt(p.Plan.Catalog, p.Plan.Touches)
+		return k.adopt(p.Plan.Catalog, p.Plan.Touches)
 	} else if !s.Allows(p.Plan) {
 		return errSchemaConflict()
 	}
@@ -99,25 +102,25 @@ func (t *Transaction) committedUnder(cat *catalog.Catalog) *catalog.Catalog {
 }
 
 // adopt has the snapshot show some tables as a catalog defines them.
-func (t *Transaction) adopt(cat *catalog.Catalog, tables []uint32) error {
-	s, err := t.snapshot()
-	if cat = t.committedUnder(cat); err != nil || cat.Version <= s.Catalog.Version && s.Emptied == nil {
+func (k *keptSnapshot) adopt(cat *catalog.Catalog, tables []uint32) error {
+	s, err := k.schema()
+	if cat = k.tx.committedUnder(cat); err != nil || cat.Version <= s.Catalog.Version && s.Emptied == nil {
 		return err
 	}
 	for i := 0; err == nil && i < len(tables); i++ {
 		switch was, is := s.Catalog.RelationByOID(tables[i]), cat.RelationByOID(tables[i]); {
-		case is == nil || !is.Stored() || is.System || t.state.adopted.Table(is.Physical).Created():
+		case is == nil || !is.Stored() || is.System || k.tx.state.adopted.Table(is.Physical).Created():
 		case s.Lacks(is):
-			_, err = t.adopting().Create(is.Physical)
+			_, err = k.adopting().Create(is.Physical)
 		case len(is.Columns) > len(was.Columns):
-			err = t.adoptColumns(is, is.Columns[len(was.Columns):])
+			err = k.adoptColumns(is, is.Columns[len(was.Columns):])
 		}
 	}
 	return err
 }
 
-func (t *Transaction) adoptColumns(table *catalog.Relation, added []*catalog.Column) error {
-	rows, err := t.adopting().Open(table.Physical)
+func (k *keptSnapshot) adoptColumns(table *catalog.Relation, added []*catalog.Column) error {
+	rows, err := k.adopting().Open(table.Physical)
 	for i := 0; err == nil && i < len(added); i++ {
 		if c := added[i]; !c.Dropped && c.Missing != catalog.MissingUnknown && !rows.Added(c.Physical) {
 			var missing types.Value
@@ -131,16 +134,16 @@ func (t *Transaction) adoptColumns(table *catalog.Relation, added []*catalog.Col
 
 // adoptNewestRows has the snapshot show the rows that a table has in a newer state. PostgreSQL would have rewritten that table, and shows
 // these rows afterwards.
-func (t *Transaction) adoptNewestRows(ctx context.Context, newest *state, table uint32) error {
-	if !t.hasSnapshot() || newest.catalog.RelationByOID(table) == nil || !t.node.Store.Changed([]uint32{table}, t.state.Index) {
+func (k *keptSnapshot) adoptNewestRows(ctx context.Context, newest *state, table uint32) error {
+	if !k.tx.hasSnapshot() || newest.catalog.RelationByOID(table) == nil || !k.tx.node.Store.Changed([]uint32{table}, k.tx.state.Index) {
 		return nil
 	}
 	stored := descriptor.NewTable(newest.catalog.RelationByOID(table))
-	copied, err := t.adopting().Create(stored.Tree.Name)
+	copied, err := k.adopting().Create(stored.Tree.Name)
 	if err != nil {
 		return err
 	}
-	if err := t.adopting().Bind(catalog.GonePhysical(table), nil); err != nil {
+	if err := k.adopting().Bind(catalog.GonePhysical(table), nil); err != nil {
 		return err
 	}
 	return resultset.Source{Reader: newest.Reader}.Read(func(trees storage.Snapshot) error {
@@ -160,7 +163,8 @@ func (t *Transaction) adoptNewestRows(ctx context.Context, newest *state, table 
 
 // noteRewritten comes before a table is bound to the rows that DDL has made of its newest ones. Where PostgreSQL would have
 // rewritten the table, too, it shows these rows.
-func (t *Transaction) noteRewritten(p *plans.Plan, r changeset.Rewritten) {
+func (k *keptSnapshot) noteRewritten(p *plans.Plan, r changeset.Rewritten) {
+	t := k.tx
 	table := r.Table.Relation
 	if !t.hasSnapshot() || table.IsTemporary() || slices.Contains(p.Refiled, table.OID) {
 		return

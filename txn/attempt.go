@@ -12,6 +12,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/sequence"
+	"polyreme/txn/deferred"
 	"polyreme/txn/placeholder"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
@@ -54,6 +55,7 @@ type attempt struct {
 	// before is what the transaction had before the first run.
 	before struct {
 		isolation ast.Isolation
+		events    deferred.State
 		locks     int
 		current   map[uint32]int64
 		last      uint32
@@ -70,14 +72,14 @@ var errCircle = rowlocks.ErrDeadlock()
 func (t *Transaction) commitHeld(ctx context.Context) error {
 	a := &t.attempt
 	a.tx, a.writes, t.held = t, t.held, nil
-	a.before.isolation, a.before.locks = t.Isolation, len(t.locks.Items())
+	a.before.isolation, a.before.events, a.before.locks = t.Isolation, t.Deferred.State, len(t.locks.Items())
 	if a.some(func(p *plans.Plan) bool { return p.Effects.Has(effect.AsksDrawn) }) {
 		a.before.current, a.before.last = maps.Clone(t.drawn.values), t.drawn.last
 	}
 	for number := 1; ; number++ {
 		t.changes.GuessesRowIDs = number <= retriesMax/2 && a.some(func(p *plans.Plan) bool { return p.NamesCtid })
 		err := a.run(ctx)
-		t.weakLocks.Release(t.committed)
+		t.weakLocks.Release(t.commit.index)
 		if err != nil && a.placeholders != nil { // Its rows have no true values.
 			a.results = nil
 		}
@@ -114,7 +116,7 @@ func (a *attempt) run(ctx context.Context) error {
 		a.validates = true
 		return errRefused
 	}
-	if err := t.commitChanges(ctx); err != nil {
+	if err := t.commit.run(ctx); err != nil {
 		return err
 	}
 	for i := 0; a.placeholders != nil && i < len(a.writes); i++ {
@@ -142,7 +144,7 @@ func (a *attempt) chooseLocks(ctx context.Context) error {
 			tables = append(tables, p.Target)
 		}
 	}
-	if err := t.lockForCommit(ctx, tables); err != nil { // A later wait would let the rows go stale.
+	if err := t.commit.lockTables(ctx, tables); err != nil { // A later wait would let the rows go stale.
 		return err
 	}
 	a.yields = a.some(func(p *plans.Plan) bool {
@@ -164,7 +166,7 @@ func (a *attempt) runEach(ctx context.Context, write writeFunc) (err error) {
 	if a.results, err = runHeld(ctx, a.writes, write); err != nil {
 		return err
 	}
-	return a.tx.fireDeferred(ctx, nil)
+	return a.tx.Deferred.Fire(ctx)
 }
 
 func (a *attempt) runOptimistic(ctx context.Context) error {
@@ -303,11 +305,11 @@ func (a *attempt) needLocks() error {
 // undo takes back a run, and prepares the next. lost tells that a fault has taken the locks of the tables.
 func (a *attempt) undo(ctx context.Context, lost bool) (err error) {
 	t := a.tx
-	t.stopIdleTimer()
+	t.reads.stopIdleTimer()
 	t.reads.cut(0)
 	t.state.release()
 	t.state, t.hasRun, t.writes = nil, false, 0
-	t.reads, t.hot, t.constraints.pending = heldReads{}, hotRows{}, pending{}
+	t.reads, t.hot, t.Deferred.State = readSet{tx: t}, handOver{tx: t}, a.before.events
 	t.changes.RollbackTo(t.begun, false)
 	t.changes.Replaced, t.changes.Unlisted = nil, nil
 	t.locks.Cut(a.before.locks)

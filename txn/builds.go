@@ -15,12 +15,12 @@ import (
 // What package bulk needs of a transaction
 
 // largeBytes is the size from which on tables count as large. A transaction with little memory has a lower one.
-func (t *Transaction) largeBytes() int64 {
-	return t.Threshold(min(1<<20, t.settings.WorkspaceBytes/256))
+func (c *Client) largeBytes() int64 {
+	return c.Threshold(min(1<<20, c.settings.WorkspaceBytes/256))
 }
 
 // pieceBytes is the size of the entries in which large data travel. It is at least what the lowest polyreme.workspace_mem gives.
-func (t *Transaction) pieceBytes() int64 { return max(t.largeBytes(), 4<<10) }
+func (c *Client) pieceBytes() int64 { return max(c.largeBytes(), 4<<10) }
 
 func (t *Transaction) sender() bulk.Sender {
 	return bulk.Sender{Log: buildLog{t}, PieceBytes: t.pieceBytes()}
@@ -60,4 +60,8 @@ func (l buildLog) AwaitNodes(ctx context.Context, index raftlog.Index) error {
 		return nil
 	}
 	return node.Log.WaitApplied(ctx, index)
+}
+
+func (t *Transaction) survey() bulk.Survey {
+	return bulk.Survey{Changes: &t.changes, Large: t.largeBytes()}
 }

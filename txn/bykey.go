@@ -50,11 +50,11 @@ func (t *Transaction) changeByKey(ctx context.Context, p *Portal) (raftlog.State
 
 // tryByKey runs the write on the state that its portal has. asked is for firstLook.
 func (t *Transaction) tryByKey(ctx context.Context, p *Portal, asked bool) (raftlog.StatementResult, error) {
-	look, held := firstLook{state: t.state.Index, heir: (asked || !p.Plan.Conditional) && t.mayInherit(p.Plan), asked: asked}, len(t.locks.Items())
+	look, held := firstLook{state: t.state.Index, heir: (asked || !p.Plan.Conditional) && t.hot.mayInherit(p.Plan), asked: asked}, len(t.locks.Items())
 	p.byKey = &look
 	result, failure := t.runModify(ctx, p)
 	if p.byKey = nil; look.grant.Inherited != nil {
-		return t.inherit(ctx, p, &look)
+		return t.hot.inherit(ctx, p, &look)
 	} else if failure == nil && result.Changed == 1 && look.grant.Waited {
 		t.hot.awaited = append(t.hot.awaited, look.row)
 	}

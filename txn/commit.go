@@ -13,6 +13,17 @@ import (
 	"polyreme/txn/rowlocks"
 )
 
+// committer makes the entry of a transaction (entry.go), and gets it through the log.
+type committer struct {
+	tx *Transaction
+	// ending follows all other operations of the entry. Only PREPARE TRANSACTION has one.
+	ending []raftlog.Operation
+	// index is where the log has the transaction, and 0 until then.
+	index raftlog.Index
+	// inspection follows the COMMIT in tests, and is nil otherwise.
+	inspection Inspection
+}
+
 // CommitImplicit ends a transaction that has no COMMIT of its own.
 func (c *Client) CommitImplicit(ctx context.Context) error {
 	ctx, done := c.Limit(ctx)
@@ -25,7 +36,7 @@ func (c *Client) CommitImplicit(ctx context.Context) error {
 func (c *Client) Commit(ctx context.Context) error {
 	t := c.tx
 	var listening notify.Next
-	err := t.beforeCommit(ctx)
+	err := t.commit.finishWork(ctx)
 	if err == nil {
 		err = t.sealLocal(ctx)
 	}
@@ -33,7 +44,7 @@ func (c *Client) Commit(ctx context.Context) error {
 		listening, err = c.prepareListening(ctx, t.listens)
 	}
 	if err == nil {
-		commit := t.commitChanges
+		commit := t.commit.run
 		if len(t.held) > 0 {
 			commit = t.commitHeld
 		}
@@ -56,37 +67,38 @@ func (c *Client) Commit(ctx context.Context) error {
 	return nil
 }
 
-// beforeCommit does what has waited for the end of the transaction. Deferred triggers may declare cursors, and the queries of
+// finishWork does what has waited for the end of the transaction. Deferred triggers may declare cursors, and the queries of
 // cursors may defer triggers. (CommitTransaction)
-func (t *Transaction) beforeCommit(ctx context.Context) (err error) {
-	defer t.endReads()
+func (cm *committer) finishWork(ctx context.Context) (err error) {
+	defer cm.tx.reads.end()
 	for again := true; again && err == nil; {
-		if err = t.fireDeferred(ctx, nil); err == nil {
-			again, err = t.host.HoldCursors(ctx)
+		if err = cm.tx.Deferred.Fire(ctx); err == nil {
+			again, err = cm.tx.host.HoldCursors(ctx)
 		}
 	}
 	return err
 }
 
-// commitChanges commits a transaction whose client has been shown the results of all statements.
-func (t *Transaction) commitChanges(ctx context.Context) error { return t.inspected(ctx, t.logChanges) }
+// run commits a transaction whose client has been shown the results of all statements.
+func (cm *committer) run(ctx context.Context) error { return cm.inspected(ctx, cm.logChanges) }
 
 // logChanges has the log take the changes.
-func (t *Transaction) logChanges(ctx context.Context) error {
+func (cm *committer) logChanges(ctx context.Context) error {
+	t := cm.tx
 	if !t.changes.Writes() {
 		if t.xact == 0 {
 			return nil
 		}
 		t.reads.cut(0) // the entry only gives its id an outcome: what it read was one state
 	}
-	if err := t.beforeEntry(ctx); err != nil {
+	if err := cm.beforeEntry(ctx); err != nil {
 		return err
 	}
 	var result raftlog.Result
 	for attempt := 0; attempt < replansMax; attempt++ {
-		err := t.checkReads(ctx, result.Status == raftlog.Outdated)
+		err := t.reads.check(ctx, result.Status == raftlog.Outdated)
 		if err == nil {
-			result, err = t.send(ctx)
+			result, err = cm.send(ctx)
 		}
 		switch {
 		case err == nil && t.attempt.optimistic:
@@ -100,13 +112,13 @@ func (t *Transaction) logChanges(ctx context.Context) error {
 				t.lockIfPossible(ctx, []locks.Item{locks.OnTurn(0)})
 			}
 			err = t.followNewest(ctx)
-		case result.Status == raftlog.Outdated && result.Statement >= len(t.lockConditions()):
+		case result.Status == raftlog.Outdated && result.Statement >= len(cm.lockConditions()):
 		case result.Status == raftlog.Conflict && len(t.hot.unconfirmed) > 0:
-			err = t.confirm(ctx)
+			err = t.hot.confirm(ctx)
 		case result.Status == raftlog.Conflict:
-			return t.explainConflict(ctx, &result)
+			return cm.explainConflict(ctx, &result)
 		default:
-			return t.refusal(&result)
+			return cm.refusal(&result)
 		}
 		if err != nil {
 			return err
@@ -119,20 +131,21 @@ func (t *Transaction) logChanges(ctx context.Context) error {
 }
 
 // beforeEntry takes the locks that the entry needs on its way.
-func (t *Transaction) beforeEntry(ctx context.Context) error {
+func (cm *committer) beforeEntry(ctx context.Context) error {
+	t := cm.tx
 	if !t.changes.Writes() {
 		return nil
 	}
 	if t.xact != 0 { // The log's refusal would be the outcome of its id.
-		if err := t.confirm(ctx); err != nil {
+		if err := t.hot.confirm(ctx); err != nil {
 			return err
 		}
 	}
-	t.stopIdleTimer()
+	t.reads.stopIdleTimer()
 	if len(t.changes.Unlisted) > 0 {
 		t.lockIfPossible(ctx, t.changes.Unlisted)
 	}
-	if err := t.replaceTables(ctx); err != nil {
+	if err := (&largeCommit{tx: t}).run(ctx); err != nil {
 		return err
 	}
 	if t.changes.TrustsLocks && t.attempt.optimistic {
@@ -140,16 +153,16 @@ func (t *Transaction) beforeEntry(ctx context.Context) error {
 	} else if t.attempt.optimistic { // It has taken these locks first.
 		return nil
 	}
-	return t.lockForCommit(ctx, t.changes.Written())
+	return cm.lockTables(ctx, t.changes.Written())
 }
 
-// lockForCommit waits for large commits that are replacing one of the written tables, and for SERIALIZABLE readers of these tables.
-func (t *Transaction) lockForCommit(ctx context.Context, tables []uint32) error {
-	if err := t.lockCommitting(ctx, tables...); err != nil {
+// lockTables waits for large commits that are replacing one of the written tables, and for SERIALIZABLE readers of these tables.
+func (cm *committer) lockTables(ctx context.Context, tables []uint32) error {
+	if err := cm.tx.lockCommitting(ctx, tables...); err != nil {
 		return err
 	}
-	if len(tables) > 0 && t.reads.held == 0 {
-		t.lockIfPossible(ctx, locks.OnTables(tables, locks.Landing))
+	if len(tables) > 0 && cm.tx.reads.held == 0 {
+		cm.tx.lockIfPossible(ctx, locks.OnTables(tables, locks.Landing))
 	}
 	return nil
 }
@@ -170,25 +183,27 @@ func (t *Transaction) followNewest(ctx context.Context) error {
 
 // explainConflict finds out why the log has refused the rows of the transaction: a key that somebody took
 // without a lock is a violation like any other.
-func (t *Transaction) explainConflict(ctx context.Context, result *raftlog.Result) error {
+func (cm *committer) explainConflict(ctx context.Context, result *raftlog.Result) error {
+	t := cm.tx
 	if t.attempt.yields { // Its statements run again.
-		return t.refusal(result)
+		return cm.refusal(result)
 	}
 	err := t.followNewest(ctx)
 	if err == nil {
-		err = t.recheckOnNewest(ctx)
+		err = t.reads.recheckOnNewest(ctx)
 	}
 	if err == nil {
-		err = t.checkUnlocked(ctx, t.changes.Written(), true)
+		err = cm.checkUnlocked(ctx, t.changes.Written(), true)
 	}
 	if err != nil && pgerr.Code(err)[:1] != "5" {
 		return err
 	}
-	return t.refusal(result)
+	return cm.refusal(result)
 }
 
 // refusal is the error for an entry that the log has not taken.
-func (t *Transaction) refusal(result *raftlog.Result) error {
+func (cm *committer) refusal(result *raftlog.Result) error {
+	t := cm.tx
 	switch result.Status {
 	case raftlog.Conflict:
 		return rowlocks.ConflictError{Client: result.Err}

@@ -3,12 +3,9 @@ package txn
 import (
 	"cmp"
 	"context"
-	"maps"
 
 	"polyreme/locks"
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/descriptor"
-	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/txn/plans"
@@ -16,23 +13,8 @@ import (
 	"polyreme/txn/tablewriter"
 )
 
-// The events of a deferred constraint wait (pending.go), and are the last statements before COMMIT. Apply checks the foreign keys of row
+// The events of a deferred constraint wait (package deferred), and are the last statements before COMMIT. Apply checks the foreign keys of row
 // changes at the end of the entry in any case.
-
-// constraints says when those of a transaction are checked. A copy stays as it is.
-type constraints struct {
-	all     ast.Tristate    // deferred by SET CONSTRAINTS ALL
-	named   map[uint32]bool // deferred by name since, or not
-	pending pending
-}
-
-// Deferred tells whether a constraint waits for the end of the transaction.
-func (t *Transaction) Deferred(k *catalog.Constraint) bool {
-	if deferred, named := t.constraints.named[k.OID]; named {
-		return deferred
-	}
-	return k.Deferrable && (t.constraints.all == ast.On || t.constraints.all == ast.Unset && k.Deferred)
-}
 
 // Claimant returns what makes the claims of a write that the executor runs.
 func (t *Transaction) Claimant(ctx context.Context, p *plans.Plan) rowlocks.Claimant {
@@ -43,27 +25,6 @@ func (t *Transaction) Claimant(ctx context.Context, p *plans.Plan) rowlocks.Clai
 func (t *Transaction) Await(ctx context.Context, waits []locks.Item) error {
 	_, err := t.lockRows(ctx, locks.Request{Items: waits})
 	return err
-}
-
-// SetConstraints is SET CONSTRAINTS for some constraints or, without any, for all.
-func (t *Transaction) SetConstraints(ctx context.Context, some []uint32, deferred bool) error {
-	c := &t.constraints
-	named := map[uint32]bool{}
-	switch {
-	case some != nil:
-		maps.Copy(named, c.named)
-	case deferred:
-		c.all = ast.On
-	default:
-		c.all = ast.Off
-	}
-	for _, oid := range some {
-		named[oid] = deferred
-	}
-	if c.named = named; !deferred {
-		return t.fireDeferred(ctx, t.Deferred)
-	}
-	return nil
 }
 
 // Assert has the log run the query of a constraint that apply does not know, for so many sets of parameters. While locks hold, it finds nothing.
@@ -121,4 +82,12 @@ func (t *Transaction) readConstraint(ctx context.Context, tables []uint32, read 
 		return err
 	}
 	return host.Read(ctx, tables, read)
+}
+
+// DeferredTriggers is how many events wait for the end of the client's transaction.
+func (c *Client) DeferredTriggers() int {
+	if c.tx == nil {
+		return 0
+	}
+	return c.tx.Deferred.Len()
 }

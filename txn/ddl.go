@@ -143,7 +143,7 @@ func (d *definition) scanAll(ctx context.Context) error {
 	}
 	for i := 0; err == nil && i < len(p.Refiled); i++ {
 		if !slices.ContainsFunc(d.Rewritten, func(r changeset.Rewritten) bool { return r.Table.Relation.OID == p.Refiled[i] }) {
-			err = t.adoptNewestRows(ctx, newest, p.Refiled[i])
+			err = t.kept.adoptNewestRows(ctx, newest, p.Refiled[i])
 		}
 	}
 	return err
@@ -243,7 +243,7 @@ func (d *definition) bindTables() (err error) {
 	p := d.Plan
 	for _, r := range d.Rewritten {
 		table := r.Table.Relation
-		d.tx.noteRewritten(p, r)
+		d.tx.kept.noteRewritten(p, r)
 		if d.tx.locks.Has(locks.OnTable(table.OID, locks.AccessExclusive)) { // Under a weaker lock only hidden columns get new values.
 			d.Tables = append(d.Tables, table.OID)
 		}

@@ -49,6 +49,18 @@
 //
 // Tests compare what a transaction sees when COMMIT begins with what the log stores (probes.go).
 //
+// # The parts of a Transaction
+//
+//	changeset.Set    the write buffer, the DDL and the notifications
+//	deferred.Queue   the events of deferred constraints
+//	attempt          runs held writes, and again after a refusal
+//	handOver         offers and inherits hot rows
+//	keptSnapshot     makes one state serve all statements, above READ COMMITTED
+//	readSet          keeps and checks the reads of SERIALIZABLE
+//	committer        makes the entry and proposes it; a largeCommit sends tables ahead
+//
+// A locker lives as long as one query, a writerHost as one batch of rows, and a definition as one statement of DDL.
+//
 // # How a query runs
 //
 // The first row that fits counts (Client.queryWay):

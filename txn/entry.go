@@ -17,15 +17,16 @@ import (
 )
 
 // send has the log decide the transaction as it is now.
-func (t *Transaction) send(ctx context.Context) (result raftlog.Result, err error) {
+func (cm *committer) send(ctx context.Context) (result raftlog.Result, err error) {
+	t := cm.tx
 	if !t.changes.Writes() && t.xact == 0 { // DROP … IF EXISTS of nothing
 		return raftlog.Result{Status: raftlog.Applied}, nil
 	}
-	if result, err = t.proposeUnderLocks(ctx); err != nil {
+	if result, err = cm.proposeUnderLocks(ctx); err != nil {
 		return result, err
 	}
 	if result.Status = statusOf(&result); result.Status == raftlog.Applied {
-		t.committed = t.decided
+		cm.index = t.decided
 	} else if result.Status == raftlog.Conflict {
 		t.releaseXact() // the log has its outcome
 		t.xact = 0
@@ -54,14 +55,15 @@ var errLocksLost = rowlocks.ConflictError{Client: rowlocks.ErrLost()}
 
 // proposeUnderLocks proposes the entry on the condition that the leader has not gone on without this node. Where it has,
 // the node hands in its locks, and the entry goes again unless others have got those of the transaction.
-func (t *Transaction) proposeUnderLocks(ctx context.Context) (result raftlog.Result, err error) {
+func (cm *committer) proposeUnderLocks(ctx context.Context) (result raftlog.Result, err error) {
+	t := cm.tx
 	for range replansMax {
 		standing, kept := t.locks.Standing()
 		if !kept {
 			break
 		}
 		overflow := &bulk.Overflow{Sender: t.sender(), Format: t.node.Store.Version(), NewBuild: t.newBuild}
-		e, err := t.entry(ctx, overflow)
+		e, err := cm.entry(ctx, overflow)
 		if err != nil {
 			return result, err
 		}
@@ -69,7 +71,7 @@ func (t *Transaction) proposeUnderLocks(ctx context.Context) (result raftlog.Res
 		if len(t.locks.Items()) > 0 && t.changes.Writes() {
 			e.Unchanged = append(e.Unchanged, standing)
 		}
-		if result, err = t.propose(t.proposingContext(ctx), e); err != nil {
+		if result, err = t.propose(cm.proposingContext(ctx), e); err != nil {
 			return result, err
 		}
 		if result.Status != raftlog.Applied {
@@ -87,37 +89,38 @@ func (t *Transaction) proposeUnderLocks(ctx context.Context) (result raftlog.Res
 }
 
 // entry makes the log entry of the transaction. One that only read has none but for its id.
-func (t *Transaction) entry(ctx context.Context, overflow *bulk.Overflow) (_ *raftlog.Entry, err error) {
+func (cm *committer) entry(ctx context.Context, overflow *bulk.Overflow) (_ *raftlog.Entry, err error) {
+	t := cm.tx
 	s := &t.changes
 	if !s.Writes() {
-		return &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: t.ending}, nil
+		return &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: cm.ending}, nil
 	}
 	e := &raftlog.Entry{Moment: t.moment, Writes: s.Written(), ChangesSchema: t.changesSchema() || s.Replaced != nil, Rehearsed: true}
-	if e.Dirties, e.Costly = t.cost(); t.hasRun {
-		if err := t.checkLockedNames(ctx); err != nil {
+	if e.Dirties, e.Costly = t.changes.Cost(); t.hasRun {
+		if err := cm.checkLockedNames(ctx); err != nil {
 			return nil, err
 		}
-		e.Unchanged = t.lockConditions()
+		e.Unchanged = cm.lockConditions()
 	}
-	if !t.isPrepared() {
-		e.Unchanged = append(e.Unchanged, t.readConditions()...)
+	if !cm.isPrepared() {
+		e.Unchanged = append(e.Unchanged, t.reads.conditions()...)
 	}
 	e.Xact, e.Dependencies = t.xact, s.Dependencies()
 	asksSettings := func(st *changeset.Statement) bool { return st.Plan.Effects.Has(effect.AsksSettings) }
-	e.Settings = t.entrySettings(t.firstSettings(), slices.ContainsFunc(s.Statements, asksSettings))
-	e.Note = t.note(ctx)
+	e.Settings = t.entrySettings(cm.firstSettings(), slices.ContainsFunc(s.Statements, asksSettings))
+	e.Note = cm.note(ctx)
 	if s.Notifies() {
 		e.Sender = t.pid
 	}
 	if !t.keepsLocks {
 		e.Owner = t.locks.Name()
-		if e.Notice, err = t.offers(ctx); err != nil {
+		if e.Notice, err = t.hot.offers(ctx); err != nil {
 			return nil, err
 		}
 	}
 	t.dropState() // The entry may be long on its way.
 	last := s.Shared()
-	if e.Operations, err = s.Operations(t.packing(ctx, overflow)); err == nil {
+	if e.Operations, err = s.Operations(cm.packing(ctx, overflow)); err == nil {
 		err = overflow.Finish(e, last)
 	}
 	if err != nil {
@@ -126,12 +129,12 @@ func (t *Transaction) entry(ctx context.Context, overflow *bulk.Overflow) (_ *ra
 	t.attempt.complete(e)
 	changeset.AllowSteps(e)
 	e.Operations = append(e.Operations, t.sequencePositions(last)...)
-	after, err := t.onCommit(ctx, last)
-	if back := t.spareValues(ctx, last, e.ChangesSchema); len(back)+len(after)+len(t.ending) > 0 {
-		e.Operations = slices.Concat(back, e.Operations, after, t.ending)
+	after, err := cm.onCommit(ctx, last)
+	if back := cm.spareValues(ctx, last, e.ChangesSchema); len(back)+len(after)+len(cm.ending) > 0 {
+		e.Operations = slices.Concat(back, e.Operations, after, cm.ending)
 	}
 	if err == nil && t.origin != nil {
-		err = t.addOrigin(e, last)
+		err = cm.addOrigin(e, last)
 	}
 	return e, err
 }
@@ -140,16 +143,16 @@ func (t *Transaction) entry(ctx context.Context, overflow *bulk.Overflow) (_ *ra
 const roomInLarge = 8
 
 // packing says how the changes become an entry. A prepared transaction has to fit into that.
-func (t *Transaction) packing(ctx context.Context, overflow *bulk.Overflow) changeset.Packing {
-	p := changeset.Packing{First: t.firstSettings(), Settings: t.allSettings, InOrder: t.node.Store.Stream().Captures, Room: int(roomInLarge * t.largeBytes())}
-	if t.isPrepared() {
+func (cm *committer) packing(ctx context.Context, overflow *bulk.Overflow) changeset.Packing {
+	p := changeset.Packing{First: cm.firstSettings(), Settings: cm.allSettings, InOrder: cm.tx.node.Store.Stream().Captures, Room: int(roomInLarge * cm.tx.largeBytes())}
+	if cm.isPrepared() {
 		p.Room = raftlog.EntryBytesMax
 	}
 	p.Overflow = func(op *raftlog.Operation, settings []raftlog.Setting, follows bool) (raftlog.Operation, error) {
-		if t.isPrepared() {
+		if cm.isPrepared() {
 			return raftlog.Operation{}, sqlfsm.ErrTooLargeToPrepare
 		}
-		if err := t.attempt.needLocks(); err != nil {
+		if err := cm.tx.attempt.needLocks(); err != nil {
 			return raftlog.Operation{}, err
 		}
 		return overflow.Add(ctx, op, settings, follows)
@@ -157,16 +160,17 @@ func (t *Transaction) packing(ctx context.Context, overflow *bulk.Overflow) chan
 	return p
 }
 
-func (t *Transaction) allSettings(state *settings.State) []raftlog.Setting {
-	return t.entrySettings(state, true)
+func (cm *committer) allSettings(state *settings.State) []raftlog.Setting {
+	return cm.tx.entrySettings(state, true)
 }
 
 // lockConditions returns the conditions that nobody has written to the tables which the transaction has locked against writers. Copies
 // of these tables, and work done ahead, rely on that. A transaction that has no checks for some of its locked rows commits only if
 // its node has never lost its locks.
-func (t *Transaction) lockConditions() (conditions []raftlog.Condition) {
+func (cm *committer) lockConditions() (conditions []raftlog.Condition) {
+	t := cm.tx
 	for _, it := range t.locks.Items() {
-		if it.BarsWriters() && t.ending == nil {
+		if it.BarsWriters() && cm.ending == nil {
 			conditions = append(conditions, raftlog.Condition{Relation: it.Key.Relation, Index: t.lockedAt[it.Key.Relation].index})
 		}
 	}
@@ -179,7 +183,8 @@ func (t *Transaction) lockConditions() (conditions []raftlog.Condition) {
 // checkLockedNames fails if one of these tables was dropped or renamed, which only a fault lets others do. Its name
 // may be another table's then, which the transaction would destroy with a copy of the old one in hand. What this
 // node has not seen yet, the dependencies of the entry find.
-func (t *Transaction) checkLockedNames(ctx context.Context) error {
+func (cm *committer) checkLockedNames(ctx context.Context) error {
+	t := cm.tx
 	if len(t.lockedAt) == 0 {
 		return nil
 	}
@@ -197,34 +202,21 @@ func (t *Transaction) checkLockedNames(ctx context.Context) error {
 }
 
 // firstSettings are those that the entry begins with.
-func (t *Transaction) firstSettings() *settings.State {
-	return cmp.Or(t.changes.FirstSettings(), t.settings)
-}
-
-// cost estimates the bytes of the pages that the row changes of the entry write, and tells whether applying it may take long.
-func (t *Transaction) cost() (dirties int64, costly bool) {
-	const costlyRows, costlyBytes = 2000, 4 << 20
-	var rows int64
-	for _, tally := range t.changes.Tallies() {
-		if r := t.changes.Replaced; !tally.Table.IsLocal() && (r == nil || !slices.Contains(r.Tables, tally.Table.OID)) {
-			dirties += max(tally.Stored, tally.Jumps*sqlfsm.PageSize)
-			rows += tally.Rows()
-		}
-	}
-	overRows := slices.ContainsFunc(t.changes.Statements, func(st *changeset.Statement) bool { return st.Plan.GoesOverRows() })
-	return dirties, overRows || rows > costlyRows || dirties > costlyBytes
+func (cm *committer) firstSettings() *settings.State {
+	return cmp.Or(cm.tx.changes.FirstSettings(), cm.tx.settings)
 }
 
 // spareValues are the operations that give back what was reserved for this node, where its client would
 // see a gap otherwise: of a sequence from which one statement has drawn many values, or the log is about to. A change of the schema
 // ends the reserves of all sequences.
-func (t *Transaction) spareValues(ctx context.Context, statement int, changesSchema bool) []raftlog.Operation {
+func (cm *committer) spareValues(ctx context.Context, statement int, changesSchema bool) []raftlog.Operation {
+	t := cm.tx
 	t.node.Values.End(&t.drawn.statement)
 	sequences := t.drewMany
 	if oid := t.attempt.placeholders.Sequence(); oid != 0 {
 		sequences = append(sequences, oid)
 	}
-	if sequences == nil && !changesSchema || t.isPrepared() {
+	if sequences == nil && !changesSchema || cm.isPrepared() {
 		return nil
 	}
 	back := t.node.Values.Spare(ctx, func(oid uint32) bool {

@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/txn/deferred"
 	"polyreme/txn/plans"
 	"polyreme/txn/tablewriter"
 )
@@ -15,7 +16,7 @@ import (
 // The checks of foreign keys
 //
 // The table writer decides them, for the events that a statement has queued. Those of a deferred key wait among the deferred triggers
-// (pending.go). As in PostgreSQL their parents are locked only when they are checked, and others may delete these rows until then.
+// (package deferred). As in PostgreSQL their parents are locked only when they are checked, and others may delete these rows until then.
 
 func checkOf(k *plan.Reference) tablewriter.Check {
 	return tablewriter.Check{Constraint: k.Constraint.OID, Referenced: k.Referenced, Restricts: k.Always, FollowsAction: k.FollowsAction}
@@ -45,12 +46,12 @@ func (t *Transaction) ViolatesKeys(ctx context.Context, k *plan.Reference, keys 
 // DeferKey has a key checked when its constraint is not deferred any more. table has or had the row, and p is the plan of its statement.
 func (t *Transaction) DeferKey(p *plans.Plan, k *plan.Reference, table uint32, key []types.Value) error {
 	event := raftlog.AppendValues(binary.LittleEndian.AppendUint32(nil, table), key)
-	return t.Defer(Duty{Constraint: k.Constraint, Key: k}, func(ctx context.Context, events [][]byte) error {
+	return t.Deferred.Add(deferred.Duty{Constraint: k.Constraint, Key: k}, func(ctx context.Context, events [][]byte) error {
 		keys, err := keysOf(k, events)
 		if err != nil {
 			return err
 		}
-		sound, err := t.CheckKeys(ctx, k, keys, &t.duties.tally)
+		sound, err := t.CheckKeys(ctx, k, keys, &t.deferredKeys)
 		if err != nil || sound == len(keys) {
 			return err
 		}
@@ -71,10 +72,7 @@ func keysOf(k *plan.Reference, events [][]byte) (keys [][]types.Value, err error
 
 // Violates tells whether the transaction has left rows that violate a deferred foreign key.
 func (t *Transaction) Violates(ctx context.Context, k *catalog.Constraint) (violates bool, err error) {
-	if t.constraints.pending.count == 0 {
-		return false, nil
-	}
-	err = t.duties.each(t.constraints.pending, func(d duty, _ span, events [][]byte) error {
+	err = t.Deferred.Each(func(d deferred.Duty, events [][]byte) error {
 		if violates || d.Key == nil || d.Constraint.OID != k.OID {
 			return nil
 		}

@@ -35,8 +35,9 @@ import (
 // handOverWritesMax is up to how many writes a transaction takes part. A longer one has no hot row for long.
 const handOverWritesMax = 64
 
-// hotRows are what a transaction knows of the hand-over.
-type hotRows struct {
+// handOver offers and inherits the hot rows of a transaction.
+type handOver struct {
+	tx          *Transaction
 	awaited     []locks.Key    // It has waited for these rows or inherited them, and changed them.
 	unconfirmed []*inheritance // Also those of updates that were undone.
 }
@@ -55,15 +56,15 @@ type inheritance struct {
 }
 
 // undo follows ROLLBACK TO. A savepoint confirms all rows, so the others were inherited after it.
-func (h *hotRows) undo() {
+func (h *handOver) undo() {
 	for _, from := range h.unconfirmed {
 		from.end = from.first
 	}
 }
 
-// handsOver tells whether the transaction may offer and inherit rows.
-func (t *Transaction) handsOver() bool {
-	return !t.oneSnapshot() && !t.changesSchema() && t.writes <= handOverWritesMax
+// takesPart tells whether the transaction may offer and inherit rows.
+func (h *handOver) takesPart() bool {
+	return !h.tx.oneSnapshot() && !h.tx.changesSchema() && h.tx.writes <= handOverWritesMax
 }
 
 // showsNoValues tells whether a write finds its rows by their keys, and tells its client only their number.
@@ -71,8 +72,9 @@ func showsNoValues(p *plans.Plan) bool { return p.SelfContained && p.GoesByLocks
 
 // mayInherit tells whether an UPDATE by key that is about to run may inherit its row. No query may be open that would see the values, and
 // a transaction that can restart would keep the lock without them.
-func (t *Transaction) mayInherit(p *plans.Plan) bool {
-	return t.handsOver() && !t.restarts() && t.current == nil && len(t.open) == 0 && (showsNoValues(p) || t.attempt.isLone()) &&
+func (h *handOver) mayInherit(p *plans.Plan) bool {
+	t := h.tx
+	return h.takesPart() && !t.restarts() && t.current == nil && len(t.open) == 0 && (showsNoValues(p) || t.attempt.isLone()) &&
 		p.Catalog.RelationByOID(p.Target).Versioned
 }
 
@@ -80,26 +82,27 @@ func (t *Transaction) mayInherit(p *plans.Plan) bool {
 var errInherited = errors.New("the row was inherited")
 
 // inherit runs such an UPDATE on these values. Unless it changes just that row it runs once more, when they are committed.
-func (t *Transaction) inherit(ctx context.Context, p *Portal, look *firstLook) (result raftlog.StatementResult, err error) {
+func (h *handOver) inherit(ctx context.Context, p *Portal, look *firstLook) (result raftlog.StatementResult, err error) {
+	t := h.tx
 	from := &inheritance{Inheritance: *look.grant.Inherited, row: look.row, update: &Portal{Plan: p.Plan, Params: types.CloneRow(p.Params)}, settings: t.settings}
 	before, first := t.changes.Mark(), t.changes.Rows.End()
-	fits, err := t.assume(ctx, from)
+	fits, err := h.assume(ctx, from)
 	if fits {
-		t.hot.unconfirmed = append(t.hot.unconfirmed, from)
+		h.unconfirmed = append(h.unconfirmed, from)
 		result, err = t.runModify(ctx, p)
 		t.index = max(t.index, look.grant.AsNewAs())
 	}
 	if fits && err == nil && result.Changed == 1 {
 		t.changes.Release(before)
 		t.node.Inherited.Add(1)
-		from.first, from.end, t.hot.awaited = first, t.changes.Rows.End(), append(t.hot.awaited, from.row)
+		from.first, from.end, h.awaited = first, t.changes.Rows.End(), append(h.awaited, from.row)
 		return result, nil
 	}
 	t.changes.RollbackTo(before, false)
 	if t.changes.Release(before); err != nil && !dependsOnData(err) {
 		return result, err
 	}
-	if err := t.outlast(ctx, from); err != nil {
+	if err := h.outlast(ctx, from); err != nil {
 		return result, err
 	}
 	if err := t.takeState(ctx, p, true); err != nil {
@@ -145,11 +148,11 @@ func (im image) decode(encoded []byte) []types.Value {
 
 // assume gives a row the values that were inherited. fits is false, and nothing changes, if the row is missing or would get another unique
 // key or another parent.
-func (t *Transaction) assume(ctx context.Context, from *inheritance) (fits bool, err error) {
-	if err := t.ensureState(ctx); err != nil {
+func (h *handOver) assume(ctx context.Context, from *inheritance) (fits bool, err error) {
+	if err := h.tx.ensureState(ctx); err != nil {
 		return false, err
 	}
-	stored, err := imageOf(resultset.Source{Reader: t.state.Reader}, from.row)
+	stored, err := imageOf(resultset.Source{Reader: h.tx.state.Reader}, from.row)
 	was, is := stored.decode(stored.encoded), stored.decode([]byte(from.Values))
 	if err != nil || was == nil || is == nil {
 		return false, err
@@ -159,12 +162,13 @@ func (t *Transaction) assume(ctx context.Context, from *inheritance) (fits bool,
 			return false, nil
 		}
 	}
-	err = t.changes.Assume(from.update.Plan.Catalog.RelationByOID(from.row.Relation), from.row.Row, stored.columns, is)
+	err = h.tx.changes.Assume(from.update.Plan.Catalog.RelationByOID(from.row.Relation), from.row.Row, stored.columns, is)
 	return err == nil, err
 }
 
 // outlast waits until the transaction from which a row was inherited has ended, and until this node has what that has committed.
-func (t *Transaction) outlast(ctx context.Context, from *inheritance) error {
+func (h *handOver) outlast(ctx context.Context, from *inheritance) error {
+	t := h.tx
 	if from.ended != 0 {
 		return nil
 	}
@@ -182,9 +186,9 @@ func (t *Transaction) outlast(ctx context.Context, from *inheritance) error {
 
 // outlastAll is outlast for all rows that are not confirmed. For the client these transactions have committed, so what it looks for next
 // has to be found if they have written it.
-func (t *Transaction) outlastAll(ctx context.Context) (err error) {
-	for i := 0; err == nil && i < len(t.hot.unconfirmed); i++ {
-		err = t.outlast(ctx, t.hot.unconfirmed[i])
+func (h *handOver) outlastAll(ctx context.Context) (err error) {
+	for i := 0; err == nil && i < len(h.unconfirmed); i++ {
+		err = h.outlast(ctx, h.unconfirmed[i])
 	}
 	return err
 }
@@ -198,43 +202,44 @@ func (c *Client) confirmBefore(ctx context.Context, p *plans.Plan) error {
 	uses := func(from *inheritance) bool {
 		return slices.Contains(p.ReadsRelations, from.row.Relation) || slices.Contains(p.MayWrite, from.row.Relation)
 	}
-	if showsNoValues(p) && t.handsOver() && !slices.ContainsFunc(t.hot.unconfirmed, uses) {
+	if showsNoValues(p) && t.hot.takesPart() && !slices.ContainsFunc(t.hot.unconfirmed, uses) {
 		return nil
 	}
-	return t.confirm(ctx)
+	return t.hot.confirm(ctx)
 }
 
 // confirm makes sure that all inherited values are committed. Where they are not, the UPDATE runs again.
-func (t *Transaction) confirm(ctx context.Context) error {
-	for len(t.hot.unconfirmed) > 0 {
-		from := t.hot.unconfirmed[0]
+func (h *handOver) confirm(ctx context.Context) error {
+	for len(h.unconfirmed) > 0 {
+		from := h.unconfirmed[0]
 		if from.first < from.end {
-			if err := t.confirmRow(ctx, from); err != nil {
+			if err := h.confirmRow(ctx, from); err != nil {
 				return err
 			}
 		}
-		t.hot.unconfirmed = t.hot.unconfirmed[1:]
+		h.unconfirmed = h.unconfirmed[1:]
 	}
 	return nil
 }
 
-func (t *Transaction) confirmRow(ctx context.Context, from *inheritance) error {
-	if err := t.outlast(ctx, from); err != nil {
+func (h *handOver) confirmRow(ctx context.Context, from *inheritance) error {
+	if err := h.outlast(ctx, from); err != nil {
 		return err
 	}
-	if err := t.advance(ctx); err != nil {
+	if err := h.tx.advance(ctx); err != nil {
 		return err
 	}
-	committed, err := imageOf(resultset.Source{Reader: t.state.Reader}, from.row)
+	committed, err := imageOf(resultset.Source{Reader: h.tx.state.Reader}, from.row)
 	if err != nil || string(committed.encoded) == from.Values {
 		return err
 	}
-	return t.updateAgain(ctx, from)
+	return h.updateAgain(ctx, from)
 }
 
 // updateAgain takes back an UPDATE that has inherited its row, and runs it on the newest state. It becomes the
 // last change: no later one depends on it, and no savepoint has been set since.
-func (t *Transaction) updateAgain(ctx context.Context, from *inheritance) error {
+func (h *handOver) updateAgain(ctx context.Context, from *inheritance) error {
+	t := h.tx
 	t.changes.Retract(from.row.Relation, from.first, from.end)
 	from.end = from.first
 	defer func(now *settings.State) { t.settings = now }(t.settings)
@@ -252,12 +257,13 @@ func (t *Transaction) updateAgain(ctx context.Context, from *inheritance) error 
 	if t.attempt.isLone() {
 		t.attempt.results[0] = result
 	}
-	return t.inspectAgain(ctx)
+	return t.commit.inspectAgain(ctx)
 }
 
 // offers returns the raftlog.Entry.Notice that offers the hot rows of the transaction, or nil.
-func (t *Transaction) offers(ctx context.Context) ([]byte, error) {
-	if len(t.hot.awaited) == 0 || !t.handsOver() || t.isPrepared() || t.changes.Replaced != nil {
+func (h *handOver) offers(ctx context.Context) ([]byte, error) {
+	t := h.tx
+	if len(h.awaited) == 0 || !h.takesPart() || t.commit.isPrepared() || t.changes.Replaced != nil {
 		return nil, nil
 	}
 	if err := t.ensureState(ctx); err != nil {
@@ -266,7 +272,7 @@ func (t *Transaction) offers(ctx context.Context) ([]byte, error) {
 	now := t.viewOf(t.state, t.state.catalog)
 	defer now.release()
 	var offers []locks.Offer
-	for _, row := range t.hot.awaited[:min(len(t.hot.awaited), locks.OffersMax)] {
+	for _, row := range h.awaited[:min(len(h.awaited), locks.OffersMax)] {
 		if !t.locks.Has(locks.Item{Key: row, Mode: locks.ForNoKeyUpdate}) { // ROLLBACK TO has given it up.
 			continue
 		}

@@ -433,7 +433,7 @@ func (k *locking) finish(chosen []int, skips, stale bool) error {
 // A write sees to that itself for those that it changes.
 func (t *Transaction) keepLocked(ctx context.Context, p *Portal, rows []rowlocks.Row, stale bool) error {
 	if stale {
-		if err := t.checkLocked(ctx, rows); err != nil {
+		if err := t.kept.checkLocked(ctx, rows); err != nil {
 			return err
 		}
 	}
@@ -448,10 +448,10 @@ func (t *Transaction) keepLocked(ctx context.Context, p *Portal, rows []rowlocks
 }
 
 // checkLocked fails if others have changed one of some rows since the one state of the transaction. That comes before a trigger sees them.
-func (t *Transaction) checkLocked(ctx context.Context, rows []rowlocks.Row) error {
-	changed, err := t.changedRows(ctx, rowlocks.ItemsOf(rows))
+func (k *keptSnapshot) checkLocked(ctx context.Context, rows []rowlocks.Row) error {
+	changed, err := k.changedRows(ctx, rowlocks.ItemsOf(rows))
 	for _, it := range changed {
-		deleted := rowlocks.Deleted(ctx, t.node.Store, it.Key)
+		deleted := rowlocks.Deleted(ctx, k.tx.node.Store, it.Key)
 		if deleted && rows[0].Changes {
 			return rowlocks.ErrDeleted()
 		} else if deleted || it.Mode != locks.ForKeyShare {

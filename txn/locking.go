@@ -107,7 +107,7 @@ func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.It
 		err = p.Plan.NameTaken(err)
 	}
 	if err == nil && first && c.tx.hasSnapshot() && !c.tx.changesSchema() {
-		return c.tx.dropUnfitSnapshot(p.Plan)
+		return c.tx.kept.dropIfUnfit(p.Plan)
 	}
 	return err
 }
@@ -165,7 +165,7 @@ func (c *Client) lockTables(ctx context.Context, items []locks.Item, wait locks.
 	}
 	c.admitted = max(c.admitted, g.AsNewAs())
 	if err = c.reachIndex(ctx, g.AsNewAs()); err == nil && c.tx != nil {
-		err = c.tx.noteEmptied(ctx, before)
+		err = c.tx.kept.noteEmptied(ctx, before)
 	}
 	if err != nil || barred == nil {
 		return err
@@ -187,7 +187,7 @@ type lockedTable struct {
 // if others have updated or replaced one of the rows since the snapshot, even with equal values.
 func (t *Transaction) lockRows(ctx context.Context, r locks.Request) (locks.Grant, error) {
 	r.Patience, r.Yields = t.settings.CommitTimeout, t.attempt.yields
-	g, err := t.requestUnchanged(ctx, r)
+	g, err := t.kept.request(ctx, r)
 	if g.Inherited == nil { // An heir has the row without waiting for that state.
 		t.index = max(t.index, t.lastHeld(g))
 	}
@@ -197,10 +197,10 @@ func (t *Transaction) lockRows(ctx context.Context, r locks.Request) (locks.Gran
 	if err := t.reachIndex(ctx, t.index); err != nil {
 		return g, err
 	}
-	updated, deleted := rowlocks.Since(t.node.Store, t.state.Index, slices.DeleteFunc(slices.Clone(r.Items), t.lacksRow), g.ForUpdate)
+	updated, deleted := rowlocks.Since(t.node.Store, t.state.Index, slices.DeleteFunc(slices.Clone(r.Items), t.kept.lacksRow), g.ForUpdate)
 	if !updated && deleted != nil { // a new row with the same values may have the place of one
 		var differ []locks.Item
-		differ, err = t.changedRows(ctx, deleted)
+		differ, err = t.kept.changedRows(ctx, deleted)
 		updated = len(differ) < len(deleted)
 	}
 	if err == nil && updated {

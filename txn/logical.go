@@ -72,11 +72,11 @@ func (c *Client) SetOrigin(o *raftlog.Origin) { c.origin = o }
 func (c *Client) Origin() *raftlog.Origin { return c.origin }
 
 // addOrigin puts the operation of the origin before all others of the transaction's entry, as a part of the statement with a number.
-func (t *Transaction) addOrigin(e *raftlog.Entry, statement int) error {
-	if t.isPrepared() {
+func (cm *committer) addOrigin(e *raftlog.Entry, statement int) error {
+	if cm.isPrepared() {
 		return pgerr.Unsupported("cannot PREPARE a transaction of a replication origin")
 	}
-	op := t.origin.Operation()
+	op := cm.tx.origin.Operation()
 	op.Statement = statement
 	e.Operations = slices.Insert(e.Operations, 0, op)
 	return nil

@@ -48,7 +48,7 @@ func (t *Transaction) Execute(ctx context.Context, p *Portal, w Writing, take fu
 		} else if w.Writer != nil { // an action keeps what it has written, and passes over these rows next time
 			reads, held = len(t.reads.list), len(t.locks.Items())
 		}
-		if cleared, failure := t.clearWay(ctx, p.Plan, p.rivals, reads); !cleared || failure != nil {
+		if cleared, failure := t.kept.clearWay(ctx, p.Plan, p.rivals, reads); !cleared || failure != nil {
 			return err
 		}
 		t.locks.Cut(held)
@@ -75,7 +75,7 @@ func (t *Transaction) execute(ctx context.Context, p *Portal, w Writing, take fu
 	defer rows.Close()
 	end := func(bool) {}
 	if seen != nil {
-		if end = t.beginRead(p, rows, w, seen); w.Writer == nil {
+		if end = t.reads.begin(p, rows, w, seen); w.Writer == nil {
 			give := take
 			take = func(row []types.Value) error {
 				seen.see(row)

@@ -14,13 +14,14 @@ import (
 const deedsMax = 100
 
 // note says what the transaction has done, for polyreme backup log. It is nil while the cluster has no archive.
-func (t *Transaction) note(ctx context.Context) []byte {
+func (cm *committer) note(ctx context.Context) []byte {
+	t := cm.tx
 	cat, err := t.node.Catalogs.Newest(ctx)
 	if err != nil || cat.Setting(settings.Archive) == "" || cat.Current() == nil {
 		return nil
 	}
 	n := raftlog.Note{Database: cat.Current().Name}
-	n.Role, _ = t.firstSettings().Get("session_authorization")
+	n.Role, _ = cm.firstSettings().Get("session_authorization")
 	tallies := t.changes.Tallies()
 	for i, st := range t.changes.Statements {
 		for ; len(tallies) > 0 && tallies[0].After <= i; tallies = tallies[1:] {

@@ -24,28 +24,28 @@ import (
 
 // clearWay has a transaction that keeps one state get past those of some rows that others have changed. It forgets all but so many of its
 // reads. It does nothing where there is no such row.
-func (t *Transaction) clearWay(ctx context.Context, p *plans.Plan, rows []locks.Item, reads int) (cleared bool, err error) {
-	if rows, err = t.outdatedRows(ctx, p, rows); len(rows) == 0 {
+func (k *keptSnapshot) clearWay(ctx context.Context, p *plans.Plan, rows []locks.Item, reads int) (cleared bool, err error) {
+	if rows, err = k.outdatedRows(ctx, p, rows); len(rows) == 0 {
 		return false, err
 	}
-	t.reads.cut(reads)
-	return true, t.evict(ctx, rows)
+	k.tx.reads.cut(reads)
+	return true, k.evict(ctx, rows)
 }
 
 // outdatedRows returns those of some rows in a statement's way that others have changed, if the transaction can get past them.
-func (t *Transaction) outdatedRows(ctx context.Context, p *plans.Plan, rows []locks.Item) (_ []locks.Item, err error) {
-	if len(rows) == 0 || t.comparesReads() && t.reads.shown {
+func (k *keptSnapshot) outdatedRows(ctx context.Context, p *plans.Plan, rows []locks.Item) (_ []locks.Item, err error) {
+	if len(rows) == 0 || k.tx.comparesReads() && k.tx.reads.shown {
 		return nil, nil
 	}
-	if err := t.reach(ctx, raftlog.Interest{}); err != nil {
+	if err := k.tx.reach(ctx, raftlog.Interest{}); err != nil {
 		return nil, err
 	}
-	if rows, err = t.changedRows(ctx, rows); err != nil {
+	if rows, err = k.changedRows(ctx, rows); err != nil {
 		return nil, err
 	}
 	// Once PostgreSQL waits for the lock of a row, for ON CONFLICT or for a foreign key, it looks for no other.
 	settled := func(it locks.Item) bool {
-		return it.Key == t.awaitedRow && (p.Rival || it.Mode == locks.ForKeyShare)
+		return it.Key == k.awaitedRow && (p.Rival || it.Mode == locks.ForKeyShare)
 	}
 	if slices.ContainsFunc(rows, settled) {
 		return nil, rowlocks.ErrUpdated()
@@ -54,19 +54,20 @@ func (t *Transaction) outdatedRows(ctx context.Context, p *plans.Plan, rows []lo
 }
 
 // evict takes such rows out of what the transaction sees of their tables.
-func (t *Transaction) evict(ctx context.Context, rows []locks.Item) error {
+func (k *keptSnapshot) evict(ctx context.Context, rows []locks.Item) error {
+	t := k.tx
 	if !t.repeatableRead() {
 		return t.advance(ctx)
 	}
 	cat, err := t.Catalog(ctx)
 	for i := 0; err == nil && i < len(rows); i++ {
 		table := descriptor.NewTable(cat.RelationByOID(rows[i].Key.Relation))
-		err = t.read(ctx, t.state, cat, func(trees storage.Snapshot) error { return t.evictRow(trees, table, rows[i].Key.Row) })
+		err = t.read(ctx, t.state, cat, func(trees storage.Snapshot) error { return k.evictRow(trees, table, rows[i].Key.Row) })
 	}
 	return err
 }
 
-func (t *Transaction) evictRow(trees storage.Snapshot, table *descriptor.Table, rowid int64) error {
+func (k *keptSnapshot) evictRow(trees storage.Snapshot, table *descriptor.Table, rowid int64) error {
 	stored, err := table.Open(trees)
 	if err != nil {
 		return errSchemaConflict() // The snapshot cannot show the newest columns.
@@ -75,15 +76,15 @@ func (t *Transaction) evictRow(trees storage.Snapshot, table *descriptor.Table, 
 	if row == nil || err != nil {
 		return err
 	}
-	adopted, oid := t.adopting(), table.Relation.OID
+	adopted, oid := k.adopting(), table.Relation.OID
 	gone := adopted.Table(catalog.GonePhysical(oid))
 	if gone == nil {
 		if gone, err = adopted.Create(catalog.GonePhysical(oid)); err != nil {
 			return err
-		} else if t.state.evicted == nil {
-			t.state.evicted = map[uint32]*catalog.Relation{}
+		} else if k.tx.state.evicted == nil {
+			k.tx.state.evicted = map[uint32]*catalog.Relation{}
 		}
-		t.state.evicted[oid] = table.Relation
+		k.tx.state.evicted[oid] = table.Relation
 	}
 	if err := gone.Insert(&writebuffer.Change{RowID: rowid, Fields: gone.Fields(table.Names), Values: row}); err != nil {
 		return err
@@ -96,7 +97,8 @@ func (t *Transaction) evictRow(trees storage.Snapshot, table *descriptor.Table, 
 }
 
 // showGone has a statement planned so that it finds the rows that are gone.
-func (t *Transaction) showGone(ctx context.Context, p *Portal) error {
+func (k *keptSnapshot) showGone(ctx context.Context, p *Portal) error {
+	t := k.tx
 	var gone []uint32
 	for _, oid := range p.Plan.ReadsRelations {
 		if was := t.state.evicted[oid]; was != nil && t.state.adopted.Table(catalog.GonePhysical(oid)) != nil && !t.changes.Table(was).Created() {
@@ -126,7 +128,7 @@ func (t *Transaction) AwaitRows(ctx context.Context, p *plans.Plan, waits []lock
 	defer t.locks.Cut(len(t.locks.Items()))
 	g, err := t.lockRows(ctx, locks.Request{Items: waits})
 	if t.oneSnapshot() && (err == nil || conflicts(err)) {
-		return t.clearWay(ctx, p, waits, since)
+		return t.kept.clearWay(ctx, p, waits, since)
 	} else if err != nil || !g.Waited {
 		return false, err
 	}

@@ -242,7 +242,7 @@ func (c *Client) refit(ctx context.Context, p *Portal, cat *catalog.Catalog) err
 // state sees that through the newest schema.
 func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
 	if t.oneSnapshot() && !t.changesSchema() && p.Plan.Kind != plan.Schema {
-		return t.planForSnapshot(ctx, p)
+		return t.kept.plan(ctx, p)
 	}
 	if t.oneSnapshot() && (p.Plan.Kind == plan.Schema || t.node.Store.Changed(p.Plan.Touches, t.state.Index)) {
 		if err := t.followOthers(ctx); err != nil {
@@ -264,7 +264,7 @@ func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
 			}
 		}
 		if t.oneSnapshot() {
-			return t.planForSnapshot(ctx, p)
+			return t.kept.plan(ctx, p)
 		}
 		older := p.Plan.NewerThan(t.state.Schema)
 		if base := t.changes.Schema().Base; base != nil {

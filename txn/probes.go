@@ -51,28 +51,29 @@ func (c *Client) Threshold(bytes int64) int64 {
 }
 
 // inspected runs a commit under the node's inspection, if there is one.
-func (t *Transaction) inspected(ctx context.Context, commit func(context.Context) error) error {
-	if t.node.Probes.Inspect == nil || !t.hasRun || t.isPrepared() || t.attempt.placeholders != nil {
-		return commit(ctx)
+func (cm *committer) inspected(ctx context.Context, send func(context.Context) error) error {
+	if cm.tx.node.Probes.Inspect == nil || !cm.tx.hasRun || cm.isPrepared() || cm.tx.attempt.placeholders != nil {
+		return send(ctx)
 	}
-	if err := t.inspect(ctx); err != nil {
+	if err := cm.inspect(ctx); err != nil {
 		return err
 	}
-	err := commit(ctx)
-	t.inspection.Ended(err == nil)
-	t.inspection = nil
+	err := send(ctx)
+	cm.inspection.Ended(err == nil)
+	cm.inspection = nil
 	return err
 }
 
 // inspectAgain follows an UPDATE that COMMIT has run again. Its client was shown no values of the first run (handover.go).
-func (t *Transaction) inspectAgain(ctx context.Context) error {
-	if t.inspection == nil {
+func (cm *committer) inspectAgain(ctx context.Context) error {
+	if cm.inspection == nil {
 		return nil
 	}
-	return t.inspect(ctx)
+	return cm.inspect(ctx)
 }
 
-func (t *Transaction) inspect(ctx context.Context) error {
+func (cm *committer) inspect(ctx context.Context) error {
+	t := cm.tx
 	if err := t.ensureState(ctx); err != nil {
 		return err
 	}
@@ -82,18 +83,18 @@ func (t *Transaction) inspect(ctx context.Context) error {
 	} else if !t.changesSchema() && !t.oneSnapshot() {
 		cat = t.state.catalog
 	}
-	s, err := t.snapshot()
-	tables := slices.DeleteFunc(t.writable(cat), func(r *catalog.Relation) bool { // The transaction cannot read such a table.
+	s, err := t.kept.schema()
+	tables := slices.DeleteFunc(cm.writable(cat), func(r *catalog.Relation) bool { // The transaction cannot read such a table.
 		return !t.changes.Table(r).Created() && !s.Shows(t.committedUnder(cat), r.OID)
 	})
 	for i := 0; err == nil && t.oneSnapshot() && i < len(tables); i++ {
-		err = t.adopt(cat, []uint32{tables[i].OID})
+		err = t.kept.adopt(cat, []uint32{tables[i].OID})
 	}
 	if err != nil {
 		return err
 	}
 	return t.read(ctx, t.state, cat, func(trees storage.Snapshot) error {
-		t.inspection = t.node.Probes.Inspect(View{
+		cm.inspection = t.node.Probes.Inspect(View{
 			Trees: trees, State: t.state.Reader, Catalog: cat, Tables: tables, Store: t.node.Store, Version: t.RowVersion(),
 			Steps: t.changes.Rows.Steps() + t.buffers.Local.Steps() + t.state.adopted.Steps(),
 		})
@@ -102,9 +103,9 @@ func (t *Transaction) inspect(ctx context.Context) error {
 }
 
 // writable returns the tables of a View. It goes by the locks as well as by the changes, since these are what an inspection doubts.
-func (t *Transaction) writable(cat *catalog.Catalog) (tables []*catalog.Relation) {
-	oids := slices.Concat(slices.Collect(maps.Keys(t.changes.Wrote)), slices.Collect(maps.Keys(t.changes.Made)))
-	for _, it := range t.locks.Items() {
+func (cm *committer) writable(cat *catalog.Catalog) (tables []*catalog.Relation) {
+	oids := slices.Concat(slices.Collect(maps.Keys(cm.tx.changes.Wrote)), slices.Collect(maps.Keys(cm.tx.changes.Made)))
+	for _, it := range cm.tx.locks.Items() {
 		if it.Key.Scope == locks.WholeTable && (it.Mode == locks.RowExclusive || it.BarsWriters()) {
 			oids = append(oids, it.Key.Relation)
 		}
@@ -124,9 +125,9 @@ func (t *Transaction) writable(cat *catalog.Catalog) (tables []*catalog.Relation
 }
 
 // proposingContext returns the context for the transaction's own entry.
-func (t *Transaction) proposingContext(ctx context.Context) context.Context {
-	if t.inspection == nil {
+func (cm *committer) proposingContext(ctx context.Context) context.Context {
+	if cm.inspection == nil {
 		return ctx
 	}
-	return t.inspection.Proposing(ctx)
+	return cm.inspection.Proposing(ctx)
 }

@@ -47,10 +47,10 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 		way = c.queryWay(p.Plan)
 	}
 	if way == readLocked || way == readValidated {
-		if err := c.tx.holdReads(ctx, p.Plan); err != nil {
+		if err := c.tx.reads.hold(ctx, p.Plan); err != nil {
 			return err
 		}
-		defer c.tx.startIdleTimer()
+		defer c.tx.reads.startIdleTimer()
 	} else if c.tx != nil && (way != readOwn && way != readSnapshot || p.Plan.ReadsShared()) {
 		c.tx.reads.shown = true
 	}
@@ -58,7 +58,7 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 	case way == readLocked:
 		return c.tx.readLocked(ctx, p)
 	case way == readValidated:
-		return c.tx.readValidated(ctx, p)
+		return c.tx.reads.read(ctx, p)
 	case way == readOwn:
 		return c.tx.readOwn(ctx, p)
 	case runsOnce(p.Plan), p.Cursor && p.Plan.NamesCtid && way == readNewest: // WHERE CURRENT OF has to know the state of such a cursor.
@@ -106,13 +106,13 @@ func (c *Client) readPinned(ctx context.Context, p *Portal) error {
 func (t *Transaction) readPinnedView(ctx context.Context, p *Portal) error {
 	v := t.open[slices.IndexFunc(t.open, func(q openQuery) bool { return q.Query == t.pinned })].view
 	if t.validates(p.Plan) {
-		t.addRead(&read{plan: p.Plan, tables: replicatedAmong(p.Plan, p.Plan.ReadsRelations)})
+		t.reads.add(&read{plan: p.Plan, tables: replicatedAmong(p.Plan, p.Plan.ReadsRelations)})
 	}
 	if v.state == t.state && t.oneSnapshot() {
-		if err := t.planForSnapshot(ctx, p); err != nil {
+		if err := t.kept.plan(ctx, p); err != nil {
 			return err
 		}
-		if err := t.showGone(ctx, p); err != nil {
+		if err := t.kept.showGone(ctx, p); err != nil {
 			return err
 		}
 	}
@@ -125,7 +125,7 @@ func (t *Transaction) readLocked(ctx context.Context, p *Portal) error {
 	if err := t.prepareLocks(ctx, p.Plan); err != nil {
 		return err
 	} else if t.comparesReads() {
-		return t.readValidated(ctx, p)
+		return t.reads.read(ctx, p)
 	}
 	return t.readOwn(ctx, p)
 }

@@ -50,7 +50,7 @@ func (t *Transaction) statementOf(p *Portal, c *plan.RowChange) *tablewriter.Sta
 		s.RivalMode = locks.ForNoKeyUpdate
 	}
 	for i := range c.Keys {
-		if k := &c.Keys[i]; !k.Referenced && !t.Deferred(k.Constraint) {
+		if k := &c.Keys[i]; !k.Referenced && !t.Deferred.Defers(k.Constraint) {
 			s.References = append(s.References, tablewriter.Reference{Constraint: k.Constraint.OID, Columns: k.Places})
 		}
 	}
@@ -85,7 +85,7 @@ func (t *Transaction) tableWriter(ctx context.Context, host *writerHost, tally *
 // duplicate returns the client's error for a key that is taken.
 func (t *Transaction) duplicate(ctx context.Context, p *plans.Plan, d *tablewriter.Duplicate) error {
 	if d.Unseen && t.comparesReads() { // If the transaction has read that the key is free, it gets 40001.
-		if err := t.recheckOnNewest(ctx); err != nil {
+		if err := t.reads.recheckOnNewest(ctx); err != nil {
 			return err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn/changeset"
+	"polyreme/txn/deferred"
 	"polyreme/txn/local"
 	"polyreme/txn/writebuffer"
 )
@@ -24,6 +25,7 @@ type savepoint struct {
 type mark struct {
 	undoable
 	changes  changeset.Mark
+	events   deferred.State
 	adopted  writebuffer.View // of its state
 	reads    int              // at SERIALIZABLE
 	locks    int              // of rows and tables
@@ -36,8 +38,7 @@ type mark struct {
 
 // undoable is what ROLLBACK TO takes back by an assignment. A copy stays as it is.
 type undoable struct {
-	sequences   ownSequences
-	constraints constraints
+	sequences ownSequences
 	// local is the state of the session's local relations.
 	local *local.State
 	// created are the temporary tables with ON COMMIT, in the order of their creation.
@@ -48,7 +49,7 @@ type undoable struct {
 func (t *Transaction) mark() mark {
 	m := mark{
 		undoable: t.undoable, changes: t.changes.Mark(), reads: len(t.reads.list), locks: len(t.locks.Items()), advisory: len(t.advisoryLocks),
-		listens: len(t.listens), settings: t.settings, base: t.base, readOnly: t.ReadOnly,
+		events: t.Deferred.State, listens: len(t.listens), settings: t.settings, base: t.base, readOnly: t.ReadOnly,
 	}
 	if t.state != nil {
 		m.adopted = t.state.adopted.View()
@@ -85,7 +86,7 @@ func (t *Transaction) Savepoint(ctx context.Context, name string) error {
 	if err := t.writeHeldBack(nil); err != nil {
 		return err
 	}
-	if err := t.confirm(ctx); err != nil {
+	if err := t.hot.confirm(ctx); err != nil {
 		return err
 	}
 	t.savepoints = append(t.savepoints, savepoint{name, t.mark()})
@@ -149,9 +150,9 @@ func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 	if t.phase == Failed {
 		t.phase = Explicit
 	}
-	t.undoable, t.ReadOnly = to.undoable, to.readOnly
+	t.undoable, t.Deferred.State, t.ReadOnly = to.undoable, to.events, to.readOnly
 	t.Use(to.settings, to.base)
-	return t.keepReads(ctx, to.reads, written)
+	return t.reads.keep(ctx, to.reads, written)
 }
 
 // CockroachDB's protocol for clients that retry, and its libraries', is a savepoint
@@ -200,7 +201,7 @@ func (t *Transaction) releaseRestart(ctx context.Context) error {
 		t.again(to)
 		return err
 	}
-	t.unlock(t.committed)
+	t.unlock(t.commit.index)
 	next := t.follow()
 	if err == nil {
 		next.phase = Committed

@@ -33,7 +33,7 @@ import (
 //
 // Where others write to the same tables that often fails. So the transaction holds the tables that it has
 // read (locks.SIRead), and the entries of others that change them wait before they go to the log
-// (lockForCommit): some milliseconds, and no longer than locks.ReadsHeld, or ReadsHeldAsleep while the
+// (committer.lockTables): some milliseconds, and no longer than locks.ReadsHeld, or ReadsHeldAsleep while the
 // client does nothing. Only entries wait, never statements; and not those of transactions that hold reads
 // themselves. Of two that read what the other changes one has to fail, and should do so at once.
 //
@@ -41,8 +41,9 @@ import (
 // reads is held from its start if a write followed it the last time that a SERIALIZABLE
 // transaction ran it, or nobody knows; else from the transaction's first write on.
 
-// heldReads are the tables that a SERIALIZABLE transaction has read, but for single rows.
-type heldReads struct {
+// readSet is what a SERIALIZABLE transaction has read. It holds these tables, and checks the reads at COMMIT.
+type readSet struct {
+	tx *Transaction
 	rowlocks.Reads
 	// list has the queries, which take about so many bytes. Of those beyond the budget it has only the tables, each once.
 	list  []*read
@@ -77,36 +78,37 @@ type read struct {
 }
 
 // repeatable gives a read all that it needs to run again.
-func (t *Transaction) repeatable(r *read, rows *resultset.Query) {
-	if t.reads.bytes <= t.settings.WorkspaceBytes {
+func (rs *readSet) repeatable(r *read, rows *resultset.Query) {
+	t := rs.tx
+	if rs.bytes <= t.settings.WorkspaceBytes {
 		r.query, r.params, r.settings, r.at, r.draws = rows.Execution().Plan(), rows.Execution().Params(), t.settings, t.progress(), t.current
 	}
 }
 
-func (t *Transaction) addRead(r *read) {
+func (rs *readSet) add(r *read) {
 	const fixedBytes = 512
-	t.changes.Use(r.plan, r.tables)
+	rs.tx.changes.Use(r.plan, r.tables)
 	if r.query == nil {
-		if !slices.ContainsFunc(r.tables, func(table uint32) bool { return !slices.Contains(t.reads.bare, table) }) {
+		if !slices.ContainsFunc(r.tables, func(table uint32) bool { return !slices.Contains(rs.bare, table) }) {
 			return
 		}
-		t.reads.bare = append(t.reads.bare, r.tables...)
+		rs.bare = append(rs.bare, r.tables...)
 	}
-	t.reads.list = append(t.reads.list, r)
-	t.reads.bytes += fixedBytes + types.Footprint(r.params)
+	rs.list = append(rs.list, r)
+	rs.bytes += fixedBytes + types.Footprint(r.params)
 }
 
 // cut forgets all but the first n.
-func (h *heldReads) cut(n int) {
-	for _, r := range h.list[n:] {
+func (rs *readSet) cut(n int) {
+	for _, r := range rs.list[n:] {
 		r.at.release()
 	}
-	h.list, h.bare = h.list[:n], nil
+	rs.list, rs.bare = rs.list[:n], nil
 }
 
 // tables returns those that must be unchanged at COMMIT, sorted.
-func (h *heldReads) tables() (all []uint32) {
-	for _, r := range h.list {
+func (rs *readSet) tables() (all []uint32) {
+	for _, r := range rs.list {
 		for _, table := range r.tables {
 			if at, there := slices.BinarySearch(all, table); !there {
 				all = slices.Insert(all, at, table)
@@ -119,12 +121,13 @@ func (h *heldReads) tables() (all []uint32) {
 // comparesReads tells whether what the transaction reads must be the same when it commits.
 func (t *Transaction) comparesReads() bool { return t.Isolation == ast.Serializable }
 
-// readValidated runs a query and adds it to what COMMIT checks.
-func (t *Transaction) readValidated(ctx context.Context, p *Portal) error {
+// read runs a query and adds it to what COMMIT checks.
+func (rs *readSet) read(ctx context.Context, p *Portal) error {
+	t := rs.tx
 	if err := t.stateFor(ctx, p); err != nil {
 		return err
 	}
-	checked, err := t.expectRow(ctx, p)
+	checked, err := rs.expectRow(ctx, p)
 	if err == nil && !checked && p.computesOnDemand() {
 		return t.startQuery(ctx, p)
 	}
@@ -144,8 +147,9 @@ func (t *Transaction) readValidated(ctx context.Context, p *Portal) error {
 const simpleWork = 1 << 20
 
 // expectRow has the log read the row of a simple query again, and tells whether it will.
-func (t *Transaction) expectRow(ctx context.Context, p *Portal) (checked bool, err error) {
-	if !p.Plan.ReadsOneRow() || p.Plan.NamesLocal || !t.isStoredAsPlanned(p.Plan, p.Plan.ReadsRelations[0]) || t.changes.ExpectedBytes() > t.settings.WorkspaceBytes/16 {
+func (rs *readSet) expectRow(ctx context.Context, p *Portal) (checked bool, err error) {
+	t := rs.tx
+	if !p.Plan.ReadsOneRow() || p.Plan.NamesLocal || !rs.isStoredAsPlanned(p.Plan, p.Plan.ReadsRelations[0]) || t.changes.ExpectedBytes() > t.settings.WorkspaceBytes/16 {
 		return false, nil
 	}
 	x := changeset.Expectation{Operation: p.Plan.Validated(p.Plan.RowSQL, p.Params), Plan: p.Plan, Settings: t.settings, Tables: p.Plan.ReadsRelations}
@@ -159,8 +163,8 @@ func (t *Transaction) expectRow(ctx context.Context, p *Portal) (checked bool, e
 }
 
 // isStoredAsPlanned tells whether the state of the transaction has a table with the definition that a plan knows.
-func (t *Transaction) isStoredAsPlanned(p *plans.Plan, table uint32) bool {
-	stored, err := t.catalogOf(t.state)
+func (rs *readSet) isStoredAsPlanned(p *plans.Plan, table uint32) bool {
+	stored, err := rs.tx.catalogOf(rs.tx.state)
 	return err == nil && stored.RelationByOID(table) != nil && stored.VersionOf(table) == p.Catalog.VersionOf(table)
 }
 
@@ -184,30 +188,30 @@ func (w *witness) see(values []types.Value) {
 	w.hash.Write(w.record)
 }
 
-// beginRead notes what a query is about to read, which end completes. A query that skips rows is left out, and so is one that finds its row by a
+// begin notes what a query is about to read, which end completes. A query that skips rows is left out, and so is one that finds its row by a
 // key and locks it.
-func (t *Transaction) beginRead(p *Portal, rows *resultset.Query, w Writing, seen *witness) (end func(succeeded bool)) {
+func (rs *readSet) begin(p *Portal, rows *resultset.Query, w Writing, seen *witness) (end func(succeeded bool)) {
 	r := &read{plan: p.Plan, tables: replicatedAmong(p.Plan, rows.Execution().Plan().Tables)}
 	if p.Plan.SkipsRows() || len(r.tables) == 0 {
 		return func(bool) {}
 	}
 	if !runsOnce(p.Plan) && !p.Plan.Effects.Has(effect.Notifies) && (w.Repeats || w.Writer == nil && p.Plan.Kind != plan.Write) {
-		t.repeatable(r, rows)
+		rs.repeatable(r, rows)
 	}
 	byKey := p.Plan.LocksRows() && len(r.tables) == 1 && (p.Plan.Bounded || p.Plan.Rival)
 	early := w.Writer != nil && !byKey // Its rows may make the transaction take a newer state before it ends.
 	if early {
-		t.addRead(r)
+		rs.add(r)
 	}
-	state := t.state
+	state := rs.tx.state
 	return func(succeeded bool) {
 		r.digest, r.done = seen.hash.Sum64(), succeeded
 		switch {
 		case early:
 		case succeeded && !(byKey && seen.shown):
-			t.addRead(r)
-			if t.state != state && t.node.Store.Changed(r.tables, state.Index) {
-				t.reads.overtaken = p.Plan
+			rs.add(r)
+			if rs.tx.state != state && rs.tx.node.Store.Changed(r.tables, state.Index) {
+				rs.overtaken = p.Plan
 			}
 		default:
 			r.at.release()
@@ -223,18 +227,18 @@ func replicatedAmong(p *plans.Plan, tables []uint32) []uint32 {
 	return slices.DeleteFunc(slices.Clone(tables), func(oid uint32) bool { return p.Catalog.RelationByOID(oid).IsLocal() })
 }
 
-// witnessRows is beginRead for a query that computes its rows on demand. Its digest is complete when the query is closed.
-func (t *Transaction) witnessRows(p *Portal, rows *resultset.Query) {
+// witnessRows is begin for a query that computes its rows on demand. Its digest is complete when the query is closed.
+func (rs *readSet) witnessRows(p *Portal, rows *resultset.Query) {
 	r := &read{plan: p.Plan, tables: replicatedAmong(p.Plan, rows.Execution().Plan().Tables), stopped: true}
 	if p.Plan.SkipsRows() || len(r.tables) == 0 {
 		return
 	} else if runsOnce(p.Plan) || p.Plan.Kind == plan.Write {
-		t.addRead(r)
+		rs.add(r)
 		return
 	}
 	seen := newWitness()
-	t.repeatable(r, rows)
-	t.addRead(r)
+	rs.repeatable(r, rows)
+	rs.add(r)
 	rows.Around = func(step func() error) error {
 		err := step()
 		if r.stopped = !rows.Ended(); err == nil && r.stopped {
@@ -246,21 +250,22 @@ func (t *Transaction) witnessRows(p *Portal, rows *resultset.Query) {
 	closed := rows.Closed
 	rows.Closed = func() {
 		r.digest, r.done = seen.hash.Sum64(), true
-		t.reads.open = slices.DeleteFunc(t.reads.open, func(other *resultset.Query) bool { return other == rows })
+		rs.open = slices.DeleteFunc(rs.open, func(other *resultset.Query) bool { return other == rows })
 		closed()
 	}
-	t.reads.open = append(t.reads.open, rows)
+	rs.open = append(rs.open, rows)
 }
 
-// endReads closes the queries whose rows the client has left unread, since the transaction ends.
-func (t *Transaction) endReads() {
-	for len(t.reads.open) > 0 {
-		t.reads.open[0].Close()
+// end closes the queries whose rows the client has left unread, since the transaction ends.
+func (rs *readSet) end() {
+	for len(rs.open) > 0 {
+		rs.open[0].Close()
 	}
 }
 
 // rerun runs a query again on a state, without locks and without writes, and returns its digest.
-func (t *Transaction) rerun(ctx context.Context, r *read, s *state) (digest uint64, err error) {
+func (rs *readSet) rerun(ctx context.Context, r *read, s *state) (digest uint64, err error) {
+	t := rs.tx
 	defer func(now *settings.State) { t.settings = now }(t.settings)
 	t.settings = r.settings
 	if r.draws != nil {
@@ -284,8 +289,9 @@ func (t *Transaction) rerun(ctx context.Context, r *read, s *state) (digest uint
 // runsOnce tells whether a statement calls functions that must not run a second time.
 func runsOnce(p *plans.Plan) bool { return p.Effects.Has(effect.Calls | effect.TakesAdvisory) }
 
-// recheckReads fails unless all that a SERIALIZABLE transaction has read is the same in a newer state than its own.
-func (t *Transaction) recheckReads(ctx context.Context, newer *state) error {
+// recheck fails unless all that a SERIALIZABLE transaction has read is the same in a newer state than its own.
+func (rs *readSet) recheck(ctx context.Context, newer *state) error {
+	t := rs.tx
 	if !t.comparesReads() || t.state == nil {
 		return nil
 	}
@@ -297,13 +303,13 @@ func (t *Transaction) recheckReads(ctx context.Context, newer *state) error {
 			}
 		}
 	}
-	for _, r := range t.reads.list {
+	for _, r := range rs.list {
 		if !t.node.Store.Changed(r.tables, t.state.Index) {
 			continue
 		} else if r.query == nil || !r.done {
 			return rowlocks.ErrReadChanged(r.plan)
 		}
-		digest, err := t.rerun(ctx, r, newer)
+		digest, err := rs.rerun(ctx, r, newer)
 		if err := sameResult(r.plan, digest == r.digest, err); err != nil {
 			return err
 		}
@@ -319,20 +325,21 @@ func sameResult(p *plans.Plan, same bool, err error) error {
 	return err
 }
 
-// recheckOnNewest is recheckReads for the newest state. The transaction keeps its own.
-func (t *Transaction) recheckOnNewest(ctx context.Context) error {
-	newest, err := t.newestState(ctx)
+// recheckOnNewest is recheck for the newest state. The transaction keeps its own.
+func (rs *readSet) recheckOnNewest(ctx context.Context) error {
+	newest, err := rs.tx.newestState(ctx)
 	if err != nil {
 		return err
 	}
 	defer newest.release()
-	return t.recheckReads(ctx, newest)
+	return rs.recheck(ctx, newest)
 }
 
-// keepReads follows ROLLBACK TO, which has undone the writes to some tables. The client knows what was read since the savepoint, whatever became of
+// keep follows ROLLBACK TO, which has undone the writes to some tables. The client knows what was read since the savepoint, whatever became of
 // these writes. So such a query gets the digest that it has without them, and the changes of others are still noticed.
-func (t *Transaction) keepReads(ctx context.Context, first int, undone []uint32) error {
-	for _, r := range t.reads.list[min(first, len(t.reads.list)):] {
+func (rs *readSet) keep(ctx context.Context, first int, undone []uint32) error {
+	t := rs.tx
+	for _, r := range rs.list[min(first, len(rs.list)):] {
 		if t.changes.Use(r.plan, r.tables); r.query == nil {
 			continue
 		}
@@ -343,7 +350,7 @@ func (t *Transaction) keepReads(ctx context.Context, first int, undone []uint32)
 			r.query = nil
 		} else if slices.ContainsFunc(r.plan.ReadsRelations, func(table uint32) bool { return slices.Contains(undone, table) }) {
 			var err error
-			if r.digest, err = t.rerun(ctx, r, t.state); err != nil {
+			if r.digest, err = rs.rerun(ctx, r, t.state); err != nil {
 				r.query = nil
 			}
 		}
@@ -351,14 +358,15 @@ func (t *Transaction) keepReads(ctx context.Context, first int, undone []uint32)
 	return context.Cause(ctx)
 }
 
-// checkReads brings a transaction that is about to commit to a state after which the tables that it has
+// check brings a transaction that is about to commit to a state after which the tables that it has
 // read are unchanged, as far as this node knows. again tells that the log has found otherwise. Those that
 // share a table take turns, for each would undo the other's check.
-func (t *Transaction) checkReads(ctx context.Context, again bool) error {
-	read := t.reads.tables()
-	if len(read) == 0 || t.isPrepared() {
+func (rs *readSet) check(ctx context.Context, again bool) error {
+	t := rs.tx
+	read := rs.tables()
+	if len(read) == 0 || t.commit.isPrepared() {
 		return nil
-	} else if p := t.reads.overtaken; p != nil {
+	} else if p := rs.overtaken; p != nil {
 		return rowlocks.ErrReadChanged(p)
 	}
 	tables := slices.Compact(slices.Sorted(slices.Values(slices.Concat(read, t.changes.Written()))))
@@ -379,36 +387,37 @@ func (t *Transaction) checkReads(ctx context.Context, again bool) error {
 	return t.advance(ctx)
 }
 
-// readConditions say that the tables which the transaction has read are as in its state.
-func (t *Transaction) readConditions() (conditions []raftlog.Condition) {
-	for _, table := range t.reads.tables() {
+// conditions say that the tables which the transaction has read are as in its state.
+func (rs *readSet) conditions() (conditions []raftlog.Condition) {
+	for _, table := range rs.tables() {
 		if table >= catalog.FirstUserOID {
-			conditions = append(conditions, raftlog.Condition{Relation: table, Index: t.state.Index})
+			conditions = append(conditions, raftlog.Condition{Relation: table, Index: rs.tx.state.Index})
 		}
 	}
 	if conditions == nil {
 		return nil
 	}
-	return append(conditions, raftlog.Condition{Index: t.state.Index})
+	return append(conditions, raftlog.Condition{Index: rs.tx.state.Index})
 }
 
-// holdReads has a SERIALIZABLE transaction hold what it reads, before the statement of p.
-func (t *Transaction) holdReads(ctx context.Context, p *plans.Plan) error {
+// hold has a SERIALIZABLE transaction hold what it reads, before the statement of p.
+func (rs *readSet) hold(ctx context.Context, p *plans.Plan) error {
+	t := rs.tx
 	if !t.comparesReads() || t.ReadOnly {
 		return nil
 	}
-	t.stopIdleTimer()
-	r, wrote := &t.reads, p.Kind != plan.Read || len(t.changes.Wrote) > 0
-	r.Note(p, wrote)
-	if r.held == len(r.Tables) || !wrote && p.Last.Load() {
+	rs.stopIdleTimer()
+	wrote := p.Kind != plan.Read || len(t.changes.Wrote) > 0
+	rs.Note(p, wrote)
+	if rs.held == len(rs.Tables) || !wrote && p.Last.Load() {
 		return nil
 	}
-	fresh := r.Tables[r.held:]
+	fresh := rs.Tables[rs.held:]
 	g := t.lockIfPossible(ctx, locks.OnTables(fresh, locks.SIRead))
-	r.held = len(r.Tables)
+	rs.held = len(rs.Tables)
 	t.index = max(t.index, g.AsNewAs()) // a state that is taken later is as new
 	// What only reads is never refused, and might be in a newer state.
-	if t.state == nil || g.AsNewAs() <= t.state.Index || r.shown || len(t.open) > 0 || !wrote && len(r.list)+len(t.changes.Expected) > 0 {
+	if t.state == nil || g.AsNewAs() <= t.state.Index || rs.shown || len(t.open) > 0 || !wrote && len(rs.list)+len(t.changes.Expected) > 0 {
 		return nil
 	}
 	if err := t.reachIndex(ctx, g.AsNewAs()); err != nil || !t.node.Store.Changed(fresh, t.state.Index) {
@@ -418,16 +427,16 @@ func (t *Transaction) holdReads(ctx context.Context, p *plans.Plan) error {
 }
 
 // startIdleTimer has the SIRead locks expire if the client sends nothing for locks.ReadsHeldAsleep.
-func (t *Transaction) startIdleTimer() {
-	if t.stopIdleTimer(); t.reads.held > 0 {
-		t.reads.asleep = time.AfterFunc(locks.ReadsHeldAsleep, t.locks.Lapser(t.reads.Tables[:t.reads.held]))
+func (rs *readSet) startIdleTimer() {
+	if rs.stopIdleTimer(); rs.held > 0 {
+		rs.asleep = time.AfterFunc(locks.ReadsHeldAsleep, rs.tx.locks.Lapser(rs.Tables[:rs.held]))
 	}
 }
 
 // stopIdleTimer keeps these locks, since the client has sent its next statement.
-func (t *Transaction) stopIdleTimer() {
-	if t.reads.asleep != nil {
-		t.reads.asleep.Stop()
-		t.reads.asleep = nil
+func (rs *readSet) stopIdleTimer() {
+	if rs.asleep != nil {
+		rs.asleep.Stop()
+		rs.asleep = nil
 	}
 }

@@ -12,7 +12,13 @@ import (
 	"polyreme/txn/rowlocks"
 )
 
-// Waits at REPEATABLE READ
+// keptSnapshot does what a transaction needs that keeps its first state. It shows that state through the newest schema (adopt.go), gets past its
+// outdated rows (obstacles.go), and fails the transaction around a wait for a row that others have changed (this file).
+type keptSnapshot struct {
+	tx *Transaction
+	// awaitedRow is the last row that a write has waited for, either FOR KEY SHARE or while another had only locked it.
+	awaitedRow locks.Key
+}
 
 // lockBehindSnapshot takes the table locks of a statement. The first of a transaction at REPEATABLE READ takes
 // its snapshot before it waits, as in PostgreSQL.
@@ -32,9 +38,10 @@ func (c *Client) lockBehindSnapshot(ctx context.Context, p *plans.Plan, items []
 	return c.lockTables(ctx, items, locks.Block, query)
 }
 
-// dropUnfitSnapshot gives up a snapshot that nothing has been read of, if the plan that has come of the wait for its locks cannot run on it.
-func (t *Transaction) dropUnfitSnapshot(p *plans.Plan) error {
-	s, err := t.snapshot()
+// dropIfUnfit gives up a snapshot that nothing has been read of, if the plan that has come of the wait for its locks cannot run on it.
+func (k *keptSnapshot) dropIfUnfit(p *plans.Plan) error {
+	t := k.tx
+	s, err := k.schema()
 	if err == nil && !s.Serves(p, t.committedUnder(p.Catalog)) {
 		t.state.release()
 		t.state, t.hasRun = nil, false
@@ -52,9 +59,10 @@ func (c *Client) Reserve(ctx context.Context, p *plans.Plan) error {
 	return err
 }
 
-// requestUnchanged is request for rows. At REPEATABLE READ it looks at each row that others hold before it waits
+// request is Client.request for rows. At REPEATABLE READ it looks at each row that others hold before it waits
 // and afterwards, and waits no further if that has changed since the snapshot: the transaction fails in any case.
-func (t *Transaction) requestUnchanged(ctx context.Context, r locks.Request) (g locks.Grant, err error) {
+func (k *keptSnapshot) request(ctx context.Context, r locks.Request) (g locks.Grant, err error) {
+	t := k.tx
 	if !t.repeatableRead() || r.Wait != locks.Block || len(r.Items) == 0 {
 		return t.request(ctx, r)
 	}
@@ -62,7 +70,7 @@ func (t *Transaction) requestUnchanged(ctx context.Context, r locks.Request) (g 
 		if it.Mode < locks.ForShare || it.Mode > locks.ForUpdate {
 			return nil
 		}
-		return cmp.Or(t.catchUp(ctx), t.checkUnchanged(ctx, []locks.Item{it}))
+		return cmp.Or(t.catchUp(ctx), k.checkUnchanged(ctx, []locks.Item{it}))
 	}
 	for left := r.Items; len(left) > 0 && err == nil; {
 		r.Items, r.Wait = left, locks.Fail
@@ -77,7 +85,7 @@ func (t *Transaction) requestUnchanged(ctx context.Context, r locks.Request) (g 
 		}
 		unchanged := locks.Request{Items: []locks.Item{{Key: busy.Key, Mode: locks.AwaitChange}}, Wait: locks.Fail, Patience: r.Patience}
 		if busy.Mode == locks.ForKeyShare || t.locks.Acquire(ctx, unchanged).Outcome == locks.Granted {
-			t.awaitedRow = busy.Key
+			k.awaitedRow = busy.Key
 		}
 		next := slices.Index(left, busy) + 1
 		r.Items, r.Wait, left = left[:next], locks.Block, left[next:]
@@ -91,11 +99,11 @@ func (t *Transaction) requestUnchanged(ctx context.Context, r locks.Request) (g 
 
 // checkUnchanged fails if one of the rows that some locks are for is not in the newest state what it is in the
 // snapshot of a transaction at REPEATABLE READ.
-func (t *Transaction) checkUnchanged(ctx context.Context, items []locks.Item) error {
-	if !t.repeatableRead() {
+func (k *keptSnapshot) checkUnchanged(ctx context.Context, items []locks.Item) error {
+	if !k.tx.repeatableRead() {
 		return nil
 	}
-	changed, err := t.changedRows(ctx, items)
+	changed, err := k.changedRows(ctx, items)
 	if err == nil && len(changed) > 0 {
 		return rowlocks.ErrUpdated()
 	}
@@ -103,14 +111,15 @@ func (t *Transaction) checkUnchanged(ctx context.Context, items []locks.Item) er
 }
 
 // lacksRow tells whether the row that a lock is for is not that of the snapshot, but one of the transaction's own with its key.
-func (t *Transaction) lacksRow(it locks.Item) bool {
-	adopted := t.state.adopted.Table(catalog.TablePhysical(it.Key.Relation))
+func (k *keptSnapshot) lacksRow(it locks.Item) bool {
+	adopted := k.tx.state.adopted.Table(catalog.TablePhysical(it.Key.Relation))
 	evicted, _ := adopted.Changed(it.Key.Row) // After a failure the row counts as the snapshot's, which can only make for a conflict.
-	return evicted || adopted.Created() || slices.Contains(t.state.emptied, it.Key.Relation)
+	return evicted || adopted.Created() || slices.Contains(k.tx.state.emptied, it.Key.Relation)
 }
 
 // changedRows returns those of some locks whose rows others have changed since the one state of the transaction.
-func (t *Transaction) changedRows(ctx context.Context, items []locks.Item) (_ []locks.Item, err error) {
+func (k *keptSnapshot) changedRows(ctx context.Context, items []locks.Item) (_ []locks.Item, err error) {
+	t := k.tx
 	if !t.hasSnapshot() {
 		return nil, nil
 	}
@@ -118,5 +127,5 @@ func (t *Transaction) changedRows(ctx context.Context, items []locks.Item) (_ []
 	if err != nil {
 		return nil, err
 	}
-	return rowlocks.Differing(ctx, t.node.Store, t.state.Reader, cat, slices.DeleteFunc(slices.Clone(items), t.lacksRow))
+	return rowlocks.Differing(ctx, t.node.Store, t.state.Reader, cat, slices.DeleteFunc(slices.Clone(items), k.lacksRow))
 }

@@ -78,3 +78,8 @@ func (c *Client) newBuffer(local bool) *writebuffer.Buffer {
 	}
 	return writebuffer.New(c.ownSpace(), c.bufferBytes())
 }
+
+// NewSpool implements deferred.Spools. The spool has up to work_mem in memory.
+func (c *Client) NewSpool() *spill.Spool {
+	return c.Space().NewSpool(c.Threshold(c.settings.WorkBytes))
+}

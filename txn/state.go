@@ -107,7 +107,7 @@ func (t *Transaction) advance(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := t.recheckReads(ctx, next); err != nil {
+	if err := t.reads.recheck(ctx, next); err != nil {
 		next.release()
 		return err
 	}
@@ -152,7 +152,7 @@ func (t *Transaction) takeState(ctx context.Context, p *Portal, stale bool) erro
 	if err := t.freshPlan(ctx, p); err != nil {
 		return err
 	}
-	return t.showGone(ctx, p)
+	return t.kept.showGone(ctx, p)
 }
 
 // behind tells whether the state lacks a change of a table that a statement touches, which was
@@ -167,7 +167,7 @@ func (t *Transaction) behind(ctx context.Context, p *plans.Plan) (bool, error) {
 
 // acknowledgedIndex returns a state of this node that has all that was acknowledged before the statement, and all that it has waited for.
 func (t *Transaction) acknowledgedIndex(ctx context.Context) (raftlog.Index, error) {
-	if err := t.outlastAll(ctx); err != nil {
+	if err := t.hot.outlastAll(ctx); err != nil {
 		return 0, err
 	}
 	err := t.reach(ctx, raftlog.Interest{})

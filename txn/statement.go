@@ -46,7 +46,7 @@ func (t *Transaction) startQuery(ctx context.Context, p *Portal) error {
 		return err
 	}
 	if t.comparesReads() {
-		t.witnessRows(p, rows)
+		t.reads.witnessRows(p, rows)
 	}
 	if p.Plan.Kind == plan.Write {
 		rows.Around = func(step func() error) error {

@@ -154,8 +154,8 @@ func (t *Transaction) planOnCommit(ctx context.Context, ofLocal bool) (*plan.Sta
 }
 
 // onCommit makes the operations that end the entry: what ON COMMIT asks for.
-func (t *Transaction) onCommit(ctx context.Context, statement int) ([]raftlog.Operation, error) {
-	st, _, err := t.planOnCommit(ctx, false)
+func (cm *committer) onCommit(ctx context.Context, statement int) ([]raftlog.Operation, error) {
+	st, _, err := cm.tx.planOnCommit(ctx, false)
 	if st == nil || err != nil {
 		return nil, err
 	}

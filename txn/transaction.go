@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/settings"
@@ -13,6 +12,8 @@ import (
 	"polyreme/service/notify"
 	"polyreme/txn/catalogrows"
 	"polyreme/txn/changeset"
+	"polyreme/txn/deferred"
+	"polyreme/txn/tablewriter"
 )
 
 // Phase is where a transaction is in its life. The package's doc has the transitions.
@@ -28,65 +29,74 @@ const (
 	Committed              // by RELEASE of cockroach_restart; waits for COMMIT
 )
 
-// Transaction is a client's transaction in progress.
+// Transaction is a client's transaction in progress. It has the state and the changes, and runs statements on them. Its parts do all else.
 type Transaction struct {
 	*Client
 	Modes
-	// hadTemporary tells that the session had temporary relations before: a read-only
-	// transaction may write them.
-	hadTemporary bool
 
-	phase   Phase
-	queried bool // a statement has seen data: the modes stay
-	moment  raftlog.Moment
-	version int64           // RowVersion, or 0 before it is needed
-	initial *settings.State // the settings to return to on rollback
-	end     time.Time       // by transaction_timeout; zero for never
-	xact    int64           // its id, 0 for none
+	// Deferred has the events of deferred constraints. deferredKeys counts the parents that their checks have locked.
+	Deferred     deferred.Queue
+	deferredKeys tablewriter.Tally
+	// held are the writes that wait for the end of the transaction, and attempt runs them then.
+	held    []heldWrite
+	attempt attempt
+	// hot is at work at READ COMMITTED, kept at the two levels above, and reads at SERIALIZABLE.
+	hot    handOver
+	kept   keptSnapshot
+	reads  readSet
+	commit committer
 
-	changes    changeset.Set
-	begun      changeset.Mark // of the changes, when it began
-	savepoints []savepoint
-	held       []heldWrite  // that have not run
-	attempt    attempt      // at committing them
-	current    *execution   // that runs now, or nil
-	unwritten  []*Unwritten // of the statements that run, the outermost first
-	writes     int          // counts its statements that have changed rows
+	// state is the one that the next statement sees, unless that is too old. It is nil while the transaction needs none.
+	state *state
+	// hasRun tells that it has had a state, the first of which was firstState. standing says that the node has kept its locks since.
+	hasRun     bool
+	firstState raftlog.Index
+	standing   raftlog.Condition
+	// exports are the snapshots that others may import.
+	exports []*export
+
+	// changes has all that it has written since the mark begun. catalogRows shows its DDL to queries.
+	changes     changeset.Set
+	begun       changeset.Mark
+	catalogRows catalogrows.Rows
+	savepoints  []savepoint
 	undoable
-	duties duties
-	files  []interface{ Close() } // temporary ones that last as long as it does
+	// writes counts its statements that have changed rows.
+	writes int
+
+	// current is the statement that runs now, or nil. open are the queries that have not been closed.
+	current *execution
+	open    []openQuery
+	// unwritten has the rows that running statements hold back, the outermost first.
+	unwritten []*Unwritten
+
+	phase Phase
+	// queried tells that a statement has seen data, so that the modes cannot change any more.
+	queried bool
+	moment  raftlog.Moment
+	// version is RowVersion, and xact the id of the transaction. Each is 0 before it is needed.
+	version, xact int64
+	// initial are the settings to return to on rollback.
+	initial *settings.State
+	// end is when transaction_timeout ends it, or zero for never.
+	end time.Time
+	// hadTemporary tells that the session had temporary relations before, which a read-only transaction may write.
+	hadTemporary bool
 	// usedTemporary tells that it has used a temporary object, also in statements that are undone.
 	usedTemporary bool
 	// drewMany are the shared sequences of which a statement has drawn several values without knowing how many it needs.
 	drewMany []uint32
-	// ending follows all other operations of its entry.
-	ending []raftlog.Operation
-
-	// state is the one that its next statement sees, unless that is too old. It is nil while the transaction needs none.
-	state *state
-	open  []openQuery
-	// hasRun tells that it has had a state, the first of which was firstState. standing says that the node has kept its locks since.
-	hasRun      bool
-	firstState  raftlog.Index
-	standing    raftlog.Condition
-	catalogRows catalogrows.Rows
-	awaitedRow  locks.Key // the last row that its write has waited for: FOR KEY SHARE, or while another had only locked it
-	reads       heldReads
-	hot         hotRows
-
-	exports []*export // the snapshots that others may import
-
-	keepsLocks bool // its locks outlive it, for the next attempt at the same
-
-	listens       []notify.Change        // LISTEN and UNLISTEN, for its end
-	advisoryLocks []raftlog.AdvisoryLock // that it asked for, in order
-	committed     raftlog.Index          // where the log has it, 0 until then
-	inspection    Inspection             // of its COMMIT, in tests; else nil
+	// keepsLocks tells that its locks outlive it, for the next transaction that tries the same.
+	keepsLocks bool
+	// listens has each LISTEN and UNLISTEN, and advisoryLocks each request for such a lock, in order.
+	listens       []notify.Change
+	advisoryLocks []raftlog.AdvisoryLock
 }
 
 // Begin starts a transaction.
 func (c *Client) Begin(phase Phase) *Transaction {
 	t := &Transaction{Client: c, phase: phase, moment: c.moment(), initial: c.base, Modes: c.defaultModes()}
+	t.Deferred.Spools, t.hot.tx, t.kept.tx, t.reads.tx, t.commit.tx = c, t, t, t, t
 	t.end = c.transactionEnd()
 	t.hadTemporary = c.temporary.number != 0
 	t.local, t.changes.Session, c.tx = c.locals.state, &c.buffers, t
@@ -96,9 +106,9 @@ func (c *Client) Begin(phase Phase) *Transaction {
 
 // release gives up what the transaction holds. It changes no settings.
 func (t *Transaction) release(committed bool) {
-	t.stopIdleTimer()
+	t.reads.stopIdleTimer()
 	if !t.keepsLocks {
-		t.unlock(t.committed)
+		t.unlock(t.commit.index)
 	}
 	t.releaseAdvisory(0)
 	t.Client.tx = nil
@@ -109,12 +119,10 @@ func (t *Transaction) release(committed bool) {
 	}
 	t.reads.cut(0)
 	t.releaseFrom(0)
-	t.countRows(&t.usage, t.committed != 0)
+	t.countRows(&t.usage, t.commit.index != 0)
 	t.keepLocal(committed)
 	t.changes.Close()
-	for _, file := range t.files {
-		file.Close()
-	}
+	t.Deferred.Close()
 	t.endExports()
 	t.state.release()
 	t.state = nil
@@ -151,7 +159,7 @@ func (c *Client) Fail() {
 	} else {
 		t.phase = Doomed
 	}
-	t.stopIdleTimer()
+	t.reads.stopIdleTimer()
 	switch n := len(t.savepoints); {
 	case n == 0: // it cannot be committed any more
 		t.releaseAdvisory(0)

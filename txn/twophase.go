@@ -21,19 +21,19 @@ import (
 func (c *Client) Prepare(ctx context.Context, op raftlog.Operation) error {
 	err := c.Flush(ctx)
 	if err == nil {
-		err = c.tx.fireDeferred(ctx, nil) // they take locks, too
+		err = c.tx.Deferred.Fire(ctx) // they take locks, too
 	}
 	if err == nil {
-		err = c.tx.confirm(ctx)
+		err = c.tx.hot.confirm(ctx)
 	}
-	if c.tx.endReads(); err == nil {
-		err = c.tx.expectReads(ctx)
+	if c.tx.reads.end(); err == nil {
+		err = c.tx.reads.expectAll(ctx)
 	}
 	if err == nil {
 		op, err = sqlfsm.WithLocks(op, c.locks.Encode(), c.tx.advisoryLocks)
 	}
 	if err == nil {
-		err = c.tx.endWith(op)
+		err = c.tx.commit.endWith(op)
 	}
 	if err == nil {
 		_, err = c.assignXact(ctx)
@@ -95,10 +95,11 @@ func (c *Client) awaitPrepared(ctx context.Context, held *raftlog.Result) error 
 
 // isPrepared reports whether the transaction ends with PREPARE TRANSACTION. Its entry has to stay valid for long, so it cannot
 // have the condition that a table is unchanged. The log reads again what it has read at SERIALIZABLE instead, and compares the digests.
-func (t *Transaction) isPrepared() bool { return t.ending != nil }
+func (cm *committer) isPrepared() bool { return cm.ending != nil }
 
 // endWith has the entry end with op, a raftlog.OpPrepare, if the transaction can be kept for later.
-func (t *Transaction) endWith(op raftlog.Operation) error {
+func (cm *committer) endWith(op raftlog.Operation) error {
+	t := cm.tx
 	switch {
 	case len(t.listens) > 0 || t.changes.Notifies():
 		return pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has executed LISTEN, UNLISTEN, or NOTIFY")
@@ -109,21 +110,22 @@ func (t *Transaction) endWith(op raftlog.Operation) error {
 	case len(t.changes.Statements) > 0:
 		return pgerr.Unsupported("cannot PREPARE a transaction that has changed the schema or truncated a table")
 	}
-	t.ending = []raftlog.Operation{op}
+	cm.ending = []raftlog.Operation{op}
 	return nil
 }
 
-// expectReads has the log find it if others change a row that a query of the transaction may have come to.
-func (t *Transaction) expectReads(ctx context.Context) (err error) {
-	for _, r := range t.reads.list {
+// expectAll has the log find it if others change a row that a query of the transaction may have come to.
+func (rs *readSet) expectAll(ctx context.Context) (err error) {
+	t := rs.tx
+	for _, r := range rs.list {
 		for _, oid := range r.tables {
 			table := r.plan.Catalog.RelationByOID(oid)
 			if table == nil || !table.Stored() || table.Physical == "" || oid < catalog.FirstUserOID || t.changes.Made[oid] || t.changesSchema() {
 				continue
-			} else if !t.isStoredAsPlanned(r.plan, oid) {
+			} else if !rs.isStoredAsPlanned(r.plan, oid) {
 				return errSchemaConflict()
 			}
-			x := changeset.Expectation{Operation: r.plan.Validated(t.searchOf(ctx, r, table)), Plan: r.plan, Settings: cmp.Or(r.settings, t.settings), Tables: []uint32{oid}}
+			x := changeset.Expectation{Operation: r.plan.Validated(rs.searchOf(ctx, r, table)), Plan: r.plan, Settings: cmp.Or(r.settings, t.settings), Tables: []uint32{oid}}
 			x.StepsMax = 0 // Its table bounds it.
 			if x.Expect, _, err = t.digest(ctx, t.state, &x); err != nil {
 				return err
@@ -135,9 +137,9 @@ func (t *Transaction) expectReads(ctx context.Context) (err error) {
 }
 
 // searchOf returns a query for all rows of a table that a query may have read, and its parameters.
-func (t *Transaction) searchOf(ctx context.Context, r *read, table *catalog.Relation) (sql string, params []types.Value) {
+func (rs *readSet) searchOf(ctx context.Context, r *read, table *catalog.Relation) (sql string, params []types.Value) {
 	if p := r.plan; p.ForPart == 0 && p.ForCall == 0 && r.query != nil {
-		if st, err := t.PlanFor(ctx, p, &distribution.Facts{Searches: true}); err == nil && st.Searches[table.OID] != "" {
+		if st, err := rs.tx.PlanFor(ctx, p, &distribution.Facts{Searches: true}); err == nil && st.Searches[table.OID] != "" {
 			return st.Searches[table.OID], r.params
 		}
 	}

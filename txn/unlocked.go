@@ -22,7 +22,8 @@ import (
 
 // checkUnlocked returns the violation that the rows of the transaction have in the newest state, in one of some tables. Without all, it leaves
 // out the unique indexes and the foreign keys: a copy or a patch fails for the former by itself, and locks keep the latter.
-func (t *Transaction) checkUnlocked(ctx context.Context, tables []uint32, all bool) error {
+func (cm *committer) checkUnlocked(ctx context.Context, tables []uint32, all bool) error {
+	t := cm.tx
 	cat, err := t.Catalog(ctx)
 	if err != nil {
 		return err
@@ -84,7 +85,7 @@ func (c *unlocked) checkStoredRows(stored storage.Snapshot) error {
 			return err
 		case !v.Found() && committed.RowID != descriptor.None:
 			indexes := committed.Relation.Indexes
-			return c.tx.lateDuplicate(c.newest.catalog, indexes[slices.IndexFunc(indexes, descriptor.IsRowID)], []types.Value{types.IntValue(v.RowID)})
+			return c.tx.commit.lateDuplicate(c.newest.catalog, indexes[slices.IndexFunc(indexes, descriptor.IsRowID)], []types.Value{types.IntValue(v.RowID)})
 		case row == nil || !v.Found():
 			return rowlocks.ErrUpdated()
 		case slices.Equal(c.tx.changes.Hashed(v), committed.Hashed) && c.tx.hasher.Sum(row) != v.Hash: // Who has changed the columns has the table alone.
@@ -95,12 +96,12 @@ func (c *unlocked) checkStoredRows(stored storage.Snapshot) error {
 }
 
 // lateDuplicate is the error for a key that COMMIT finds to be taken. ON CONFLICT would have acted otherwise, had it known.
-func (t *Transaction) lateDuplicate(cat *catalog.Catalog, index *catalog.Index, key []types.Value) error {
-	p := t.changes.LastWrite(index.Table)
+func (cm *committer) lateDuplicate(cat *catalog.Catalog, index *catalog.Index, key []types.Value) error {
+	p := cm.tx.changes.LastWrite(index.Table)
 	if p.Upserts() && !p.Merges() {
 		return rowlocks.ErrReadChanged(p)
 	}
-	return p.Duplicate(cat, index, key, t.ValueEnv(cat))
+	return p.Duplicate(cat, index, key, cm.tx.ValueEnv(cat))
 }
 
 // eachRow gives take some columns of each row that the transaction has written.
@@ -142,7 +143,7 @@ func (c *unlocked) checkIndex(def *catalog.Index) error {
 		case conflict == nil:
 			return err
 		case def.Immediate():
-			return t.lateDuplicate(c.catalog, def, key)
+			return t.commit.lateDuplicate(c.catalog, def, key)
 		default:
 			return t.changes.LastWrite(c.table.OID).Conflicting(c.catalog, def, conflict, t.ValueEnv(c.catalog))
 		}

@@ -10,6 +10,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/service/cumulative"
 	"polyreme/sqlfsm"
+	"polyreme/txn/bulk"
 	"polyreme/txn/changeset"
 )
 
@@ -113,15 +114,12 @@ func (c *Client) measure(r *catalog.Relation, trees []cumulative.Tree) (sum cumu
 			}
 		}
 		if tree.Name != r.Physical {
-			more.Bytes = max(own.Rows, 0) * keyBytes
+			more.Bytes = max(own.Rows, 0) * bulk.KeyBytes
 		}
 		sum.Bytes, sum.Rows = sum.Bytes+max(size.Bytes, sqlfsm.PageSize)+more.Bytes/sqlfsm.PageSize*sqlfsm.PageSize, sum.Rows+size.Rows+more.Rows
 	}
 	return sum, nil
 }
-
-// keyBytes is what an index is taken to need for a row that is not stored yet.
-const keyBytes = 16
 
 // measureChanges returns what the write buffers add to a table. whole tells that it has no other rows.
 func (c *Client) measureChanges(ctx context.Context, r *catalog.Relation) (size cumulative.Size, whole bool, err error) {

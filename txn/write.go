@@ -82,7 +82,7 @@ func (c *Client) writeAlone(ctx context.Context, p *Portal) (raftlog.StatementRe
 			result = answer.StatementResult
 		}
 		if !conflicts(err) || attempt == retriesMax {
-			c.unlock(t.committed)
+			c.unlock(t.commit.index)
 			return result, err
 		}
 		if err := c.Admit(ctx, p); err != nil {
@@ -128,17 +128,17 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 	if p.Plan.Modify != nil && !p.Plan.GoesByLocks() {
 		defer t.AskOnce()()
 	}
-	if err := t.holdReads(ctx, p.Plan); err != nil {
+	if err := t.reads.hold(ctx, p.Plan); err != nil {
 		return result, err
 	}
-	defer t.startIdleTimer()
+	defer t.reads.startIdleTimer()
 	if err := t.prepareLocks(ctx, p.Plan); err != nil {
 		return result, err
 	}
 	if err := t.stateFor(ctx, p); err != nil {
 		return result, err
 	}
-	if t.awaitedRow = (locks.Key{}); p.Plan.Target != 0 {
+	if t.kept.awaitedRow = (locks.Key{}); p.Plan.Target != 0 {
 		t.writes++
 	}
 	switch {

@@ -70,7 +70,7 @@ func (h *writerHost) Read(ctx context.Context, tables []uint32, read func(tablew
 	}
 	if t.oneSnapshot() && (outdated || s.Catalog.Version != uint64(t.state.Schema)) { // An older schema may lack an index.
 		s.Stale = slices.DeleteFunc(slices.Clone(tables), func(table uint32) bool { return !t.node.Store.Changed([]uint32{table}, t.state.Index) })
-		if err := t.adopt(s.Catalog, tables); err != nil {
+		if err := t.kept.adopt(s.Catalog, tables); err != nil {
 			return err
 		}
 	}
@@ -136,7 +136,7 @@ func (h *writerHost) Replaced(ctx context.Context, rows []locks.Item, g locks.Gr
 		return false, nil
 	}
 	err := t.reachIndex(ctx, g.ForUpdate)
-	updated, deleted := rowlocks.Since(t.node.Store, t.state.Index, slices.DeleteFunc(slices.Clone(rows), t.lacksRow), g.ForUpdate)
+	updated, deleted := rowlocks.Since(t.node.Store, t.state.Index, slices.DeleteFunc(slices.Clone(rows), t.kept.lacksRow), g.ForUpdate)
 	return updated || deleted != nil, err
 }
 
@@ -146,7 +146,7 @@ func (h *writerHost) Evict(ctx context.Context, rows []locks.Item) error {
 	if t.comparesReads() && (t.reads.shown || len(t.reads.open) > 0) { // It cannot take another state.
 		return rowlocks.ErrUpdated()
 	}
-	if err := t.evict(ctx, rows); err != nil {
+	if err := t.kept.evict(ctx, rows); err != nil {
 		return err
 	}
 	return h.prepare(ctx)

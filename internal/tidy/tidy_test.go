@@ -43,7 +43,7 @@ var order = strings.Fields(`
 	sqlfsm/replay pgsql/plpgsql archive/restore
 
 	service/sequence service/statistics
-	txn/writebuffer txn/tablewriter txn/plans txn/resultset txn/placeholder txn/local txn/changeset txn/catalogrows txn/rowlocks txn/bulk
+	txn/writebuffer txn/tablewriter txn/plans txn/resultset txn/placeholder txn/deferred txn/local txn/changeset txn/catalogrows txn/rowlocks txn/bulk
 	service/advisorylock service/notify service/oid service/xactid
 	service/cumulative service/querystats service/backfill service/sweep service/diskspace
 	txn

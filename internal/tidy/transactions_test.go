@@ -9,7 +9,7 @@ import (
 
 // A transaction keeps its changes in a write buffer and nowhere else.
 func TestTransactionsHaveOneStore(t *testing.T) {
-	withoutSQLite := []string{"txn", "txn/writebuffer", "txn/tablewriter", "txn/changeset", "txn/catalogrows", "txn/local", "txn/placeholder"}
+	withoutSQLite := []string{"txn", "txn/writebuffer", "txn/tablewriter", "txn/changeset", "txn/catalogrows", "txn/local", "txn/placeholder", "txn/deferred"}
 	for _, f := range load(t) {
 		if top, _, _ := strings.Cut(f.room, "/"); !f.inProduct() || top != "txn" && top != "session" {
 			continue

@@ -12,7 +12,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/txn"
+	"polyreme/txn/deferred"
 	"polyreme/txn/rowlocks"
 )
 
@@ -45,7 +45,7 @@ func (r *run) cover(all *assertions, a assertion, e event) error {
 }
 
 // waits tells whether an assertion is left for later.
-func (r *run) waits(a *assertion) bool { return a.mayWait && r.tx.Deferred(a.constraint) }
+func (r *run) waits(a *assertion) bool { return a.mayWait && r.tx.Deferred.Defers(a.constraint) }
 
 // eachExcluding gives take each event of a row that has an EXCLUDE constraint or a deferrable key, once for each.
 func eachExcluding(events *list, take func(event, *plan.Exclusion) error) error {
@@ -114,7 +114,7 @@ func (r *run) claim(events *list) (waits map[*plan.Exclusion][]locks.Item, err e
 		return nil, err
 	}
 	for _, x := range order {
-		if waits[x], err = r.tx.Claimant(r.ctx, r.plan).Claim(r.ctx, x, keys[x], r.tx.Deferred(x.Constraint)); err != nil {
+		if waits[x], err = r.tx.Claimant(r.ctx, r.plan).Claim(r.ctx, x, keys[x], r.tx.Deferred.Defers(x.Constraint)); err != nil {
 			return nil, err
 		}
 	}
@@ -167,7 +167,7 @@ func (r *run) claimArbiters(e event, find func() ([]types.Value, error)) (rival 
 // inDoubt tells whether the query of a deferred constraint has to wait. That of a key which is unique
 // now does not, so that its table may change before COMMIT. A range may be hidden by a neighbour that goes.
 func (r *run) inDoubt(x *plan.Exclusion, in frame) (bool, error) {
-	if x.Constraint.Kind == catalog.Exclusion || !r.tx.Deferred(x.Constraint) {
+	if x.Constraint.Kind == catalog.Exclusion || !r.tx.Deferred.Defers(x.Constraint) {
 		return true, nil
 	}
 	key, err := r.first(x.Key, in)
@@ -193,13 +193,13 @@ func (r *run) assert(list assertions) (err error) {
 // assertLater leaves the waits of an assertion, and then its events, to the transaction.
 func (r *run) assertLater(a *assertion) error {
 	if tx, waits := r.tx, a.waits; waits != nil {
-		if err := tx.DeferOnce(a.constraint, func(ctx context.Context) error { return tx.Await(ctx, waits) }); err != nil {
+		if err := tx.Deferred.AddOnce(a.constraint, func(ctx context.Context) error { return tx.Await(ctx, waits) }); err != nil {
 			return err
 		}
 	}
 	fulfil := func(ctx context.Context, events []event) error { return r.assertSome(ctx, a, events) }
 	return a.events.each(func(_ int, e event) error {
-		return r.leave(txn.Duty{Constraint: a.constraint, Query: a.query}, e, fulfil)
+		return r.leave(deferred.Duty{Constraint: a.constraint, Query: a.query}, e, fulfil)
 	})
 }
 

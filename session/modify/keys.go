@@ -151,7 +151,9 @@ func (r *run) actByRules(a *plan.RuledAction, cause frame) (err error) {
 }
 
 // checksNow tells whether a foreign key is checked at the end of the statement.
-func (r *run) checksNow(k *plan.Reference) bool { return k.Restricts || !r.tx.Deferred(k.Constraint) }
+func (r *run) checksNow(k *plan.Reference) bool {
+	return k.Restricts || !r.tx.Deferred.Defers(k.Constraint)
+}
 
 // needsCheck tells whether the table writer has to check a foreign key for the events of the statement.
 func (r *run) needsCheck(k *plan.Reference) bool {

@@ -12,7 +12,7 @@ import (
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
-	"polyreme/txn"
+	"polyreme/txn/deferred"
 )
 
 // subject is what triggers for the statement fire once for.
@@ -175,7 +175,7 @@ func (r *run) fire(e event, triggers []plan.RowTrigger, timing catalog.TriggerTy
 			return err
 		}
 		var err error
-		if k := e.Relation.ConstraintByOID(t.Constraint); k != nil && r.tx.Deferred(k) {
+		if k := e.Relation.ConstraintByOID(t.Constraint); k != nil && r.tx.Deferred.Defers(k) {
 			err = r.postpone(k, t, e)
 		} else {
 			_, err = r.call(t, e)
@@ -189,7 +189,7 @@ func (r *run) fire(e event, triggers []plan.RowTrigger, timing catalog.TriggerTy
 
 // postpone has a trigger fire when its constraint is not deferred any more.
 func (r *run) postpone(k *catalog.Constraint, t *plan.RowTrigger, e event) error {
-	d := txn.Duty{Constraint: k, Trigger: t}
+	d := deferred.Duty{Constraint: k, Trigger: t}
 	if r.plan.Catalog.Level.Has(level.TriggerRoles) {
 		d.Role = r.host.Role()
 	}
@@ -204,11 +204,11 @@ func (r *run) postpone(k *catalog.Constraint, t *plan.RowTrigger, e event) error
 	})
 }
 
-// leave is txn.Transaction.Defer for the frame of an event. fulfil may be given those of later runs of the plan.
-func (r *run) leave(d txn.Duty, e event, fulfil func(context.Context, []event) error) error {
+// leave is deferred.Queue.Add for the frame of an event. fulfil may be given those of later runs of the plan.
+func (r *run) leave(d deferred.Duty, e event, fulfil func(context.Context, []event) error) error {
 	slots := len(e.frame)
 	d.Of = e.RowChange
-	return r.tx.Defer(d, func(ctx context.Context, frames [][]byte) error {
+	return r.tx.Deferred.Add(d, func(ctx context.Context, frames [][]byte) error {
 		events := make([]event, len(frames))
 		for i := range events {
 			events[i] = event{eventKind: eventKind{RowChange: d.Of}, frame: make(frame, slots)}

@@ -231,3 +231,8 @@ func (s *Set) Written() (tables []uint32) {
 	slices.Sort(tables)
 	return slices.Compact(tables)
 }
+
+// Existing are those of some tables that others know.
+func (s *Set) Existing(tables []uint32) []uint32 {
+	return slices.DeleteFunc(slices.Clone(tables), func(table uint32) bool { return s.Made[table] })
+}

@@ -142,3 +142,17 @@ func (s *Set) LastChanged(table uint32, statements int) *catalog.Relation {
 	}
 	return nil
 }
+
+// Cost estimates the bytes of the pages that the row changes of the entry write, and tells whether applying it may take long.
+func (s *Set) Cost() (dirties int64, costly bool) {
+	const costlyRows, costlyBytes = 2000, 4 << 20
+	var rows int64
+	for _, tally := range s.Tallies() {
+		if r := s.Replaced; !tally.Table.IsLocal() && (r == nil || !slices.Contains(r.Tables, tally.Table.OID)) {
+			dirties += max(tally.Stored, tally.Jumps*sqlfsm.PageSize)
+			rows += tally.Rows()
+		}
+	}
+	overRows := slices.ContainsFunc(s.Statements, func(st *Statement) bool { return st.Plan.GoesOverRows() })
+	return dirties, overRows || rows > costlyRows || dirties > costlyBytes
+}
