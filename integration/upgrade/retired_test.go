@@ -46,14 +46,16 @@ func nodesAmongRetired(t *testing.T, r release) {
 	harness.CompareFiles(t, c.Nodes)
 }
 
-// TestRowArgumentInIndexOfFormat5: ON CONFLICT finds an index by its text, so that of format 5 must stay as it was written.
+// TestRowArgumentInIndexOfFormat5: a unique index keeps the keys that format 5 gave it, and ON CONFLICT finds these.
 func TestRowArgumentInIndexOfFormat5(t *testing.T) {
 	t.Parallel()
 	n := harness.StartProgram(t, releaseOf(raftlog.Version5).binary(t), 1).Nodes[0]
 	n.MustQuery(`CREATE TYPE pair AS (x int, y text); CREATE TABLE old (p pair); CREATE TABLE new (p pair);
-		CREATE FUNCTION shown(p pair) RETURNS text IMMUTABLE RETURN p::text; CREATE UNIQUE INDEX ON old (shown(p))`)
+		CREATE FUNCTION shown(p pair) RETURNS text IMMUTABLE RETURN p::text; CREATE UNIQUE INDEX ON old (shown(p));
+		CREATE TABLE lists (a text[], b text[]); CREATE UNIQUE INDEX ON lists (greatest(a, b)); INSERT INTO lists VALUES ('{a}', '{B}')`)
 	restart(n, current(t))
 	waitUpgraded(t, n)
+	n.MustQuery("INSERT INTO lists VALUES ('{a}', '{B}') ON CONFLICT DO NOTHING")
 	n.MustQuery("CREATE UNIQUE INDEX ON new (shown(p))")
 	for table, want := range map[string]string{"old": "1", "new": "2"} {
 		n.MustQuery("INSERT INTO " + table + " VALUES (NULL), (NULL) ON CONFLICT (shown(p)) DO NOTHING")

@@ -52,7 +52,7 @@ type keyPart struct {
 }
 
 // Compiler turns an expression of the catalog into a formula whose arguments are the fields of a row. It also names those that the formula reads.
-type Compiler func(expression string) (formula builtin.Formula, reads []int)
+type Compiler func(of *catalog.Index, expression string) (formula builtin.Formula, reads []int)
 
 // IsRowID tells whether an index stands for the rowid of its table, and so has no tree of its own.
 func IsRowID(i *catalog.Index) bool { return i.Primary && i.Physical == "" }
@@ -71,7 +71,7 @@ func (t *Table) AddIndex(cat *catalog.Catalog, def *catalog.Index, compile Compi
 		if def.Computed {
 			return inField(hidden)
 		}
-		formula, reads := compile(expression)
+		formula, reads := compile(def, expression)
 		ix.Reads = append(ix.Reads, reads...)
 		return source{formula: formula, reads: reads}
 	}

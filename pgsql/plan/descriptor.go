@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/distribution"
+	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 	queryplanner "polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/plan/tree"
@@ -55,10 +56,10 @@ func canRefuse(i *catalog.Index) bool {
 // describe returns the descriptor of a table with some of its indexes.
 func (a planner) describe(table *catalog.Relation, wanted func(*catalog.Index) bool) *descriptor.Table {
 	cat, described := a.names.Catalog, descriptor.NewTable(table)
-	compile := func(text string) (formula builtin.Formula, reads []int) {
+	compile := func(index *catalog.Index, text string) (formula builtin.Formula, reads []int) {
 		var err error
 		for path := range keyPaths(cat, table) {
-			if formula, reads, err = keyFormula(lookup.Options{Catalog: cat, SearchPath: path}, table, text); err == nil {
+			if formula, reads, err = keyFormula(lookup.Options{Catalog: cat, SearchPath: path}, table, index, text); err == nil {
 				break
 			}
 		}
@@ -97,11 +98,15 @@ func keyPaths(cat *catalog.Catalog, table *catalog.Relation) iter.Seq[[]string] 
 }
 
 // keyFormula is a descriptor.Compiler for the expressions of a table.
-func keyFormula(options lookup.Options, table *catalog.Relation, text string) (_ builtin.Formula, reads []int, err error) {
+func keyFormula(options lookup.Options, table *catalog.Relation, index *catalog.Index, text string) (_ builtin.Formula, reads []int, err error) {
 	defer lookup.Recover(&err)
 	a, columns := newPlanner("", options, analyze.CatalogText), table.LiveColumns()
 	s := a.analyzer.RelationScope(table)
-	x := tree.Given(a.analyzer.CatalogExpr(s, text), s.Items[0].Entry, func(i int) tree.Expr {
+	x := a.analyzer.CatalogExpr(s, text)
+	if index.Immediate() && !index.StopsEarly {
+		x = emit.AsInPlainIndex(x)
+	}
+	x = tree.Given(x, s.Items[0].Entry, func(i int) tree.Expr {
 		reads = append(reads, i)
 		c := columns[i]
 		return a.analyzer.WithCollation(&tree.Param{Base: tree.Typed(c.Type, c.Typmod, -1), Num: i + 1}, c.Collation)

@@ -114,9 +114,9 @@ func (e *emitter) argument(x *tree.Argument) {
 }
 
 // givenAsRow tells whether x is an argument for which the call has a row whose fields are known.
-func (e *emitter) givenAsRow(x tree.Expr) bool {
+func givenAsRow(x tree.Expr, args []tree.Expr) bool {
 	if arg, ok := x.(*tree.Argument); ok && arg.Field == 0 {
-		_, ok = e.body.args[arg.Num-1].(*tree.Row)
+		_, ok = args[arg.Num-1].(*tree.Row)
 		return ok
 	}
 	return false

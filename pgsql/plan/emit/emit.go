@@ -54,8 +54,8 @@ type Place uint8
 const (
 	InCondition Place = iota // a check, or the predicate of an index
 	InKey                    // of an index
-	// InPlainIndex is a key or the predicate of a unique index without catalog.Index.StopsEarly. ON CONFLICT finds an index by its
-	// text, which format 5 may have written. So that text has to stay, although its AND and OR compute all operands where they give a value,
+	// InPlainIndex is a key or the predicate of a unique index without catalog.Index.StopsEarly. Format 5 may have
+	// written its text. So that text has to stay, although its AND and OR compute all operands where they give a value,
 	// and a function in SQL gets a row of NULLs for a NULL.
 	InPlainIndex
 	InColumn // the value that ALTER TABLE gives it

@@ -461,7 +461,7 @@ const rowPartFields = 100
 // row writes a row as a value. That of a relation is NULL where an outer join found
 // none.
 func (e *emitter) row(x *tree.Row) {
-	if x.Column != nil && (e.place != InPlainIndex || !e.givenAsRow(x.Column)) {
+	if x.Column != nil && (e.place != InPlainIndex || e.body == nil || !givenAsRow(x.Column, e.body.args)) {
 		e.expr(x.Column)
 		return
 	}

@@ -1,11 +1,14 @@
 package emit
 
 import (
+	"slices"
+
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
 )
 
-// What format 5 has written otherwise into a unique index, and ON CONFLICT has to repeat (InPlainIndex).
+// What format 5 has written otherwise into a unique index (InPlainIndex). Such an index has its keys by that text until it is built anew.
 
 // format5Templates are those of functions that now get the type of a row, too.
 var format5Templates = map[string]string{
@@ -24,4 +27,41 @@ func choiceByBytes(x *tree.Template) tree.Expr {
 		plain.Args = append(plain.Args, row.(*tree.Template).Args[0])
 	}
 	return plain
+}
+
+// AsInPlainIndex returns an expression by which the executor computes what SQLite computes for x in that place.
+func AsInPlainIndex(x tree.Expr) tree.Expr { return asInPlainIndex(x, nil) }
+
+// asInPlainIndex does so within the body of a call with some arguments.
+func asInPlainIndex(x tree.Expr, args []tree.Expr) tree.Expr {
+	return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
+		switch y := y.(type) {
+		case *tree.Row:
+			if givenAsRow(y.Column, args) {
+				ofFields := *y
+				ofFields.Column, ofFields.Present = nil, nil
+				return &ofFields
+			}
+		case *tree.Template:
+			if choice, ok := choiceByBytes(y).(*tree.Choice); ok {
+				choice.Base = tree.Typed(types.ByteaOID, -1, -1)
+				for i, array := range choice.Args {
+					choice.Args[i] = &tree.Cast{Base: choice.Base, X: asInPlainIndex(array, args)}
+				}
+				return &tree.Cast{Base: y.Base, X: choice}
+			}
+		case *tree.Call:
+			call := *y
+			call.Args, call.Body = slices.Clone(y.Args), asInPlainIndex(y.Body, y.Args)
+			for i, arg := range y.Args {
+				call.Args[i] = asInPlainIndex(arg, args)
+			}
+			if template := format5Templates[y.Fn.SQL]; template != "" {
+				call.Fn = new(*y.Fn)
+				call.Fn.SQL = template
+			}
+			return &call
+		}
+		return nil
+	})
 }
