@@ -3,6 +3,7 @@ package session_test
 import (
 	"fmt"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -161,4 +162,26 @@ func TestHeldWritesOnHotRows(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestLongReturningOfAPortal: a write that commits within its Execute returns all rows, also those that it has put into a file.
+func TestLongReturningOfAPortal(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		conn := sqltest.Start(t, 1).Nodes[0].Connect()
+		must(t, conn, "CREATE TABLE t (id serial PRIMARY KEY)")
+		for _, step := range []struct{ sql, want string }{
+			{"INSERT INTO t VALUES (DEFAULT), (DEFAULT) RETURNING id", "1 2"},
+			{"INSERT INTO t VALUES (DEFAULT), (DEFAULT) RETURNING id, repeat('x', 9000000)", "3 4"},
+			{"DELETE FROM t RETURNING id, repeat('x', 9000000)", "1 2 3 4"},
+		} {
+			result := conn.ExecParams(t.Context(), step.sql, nil, nil, nil, nil).Read()
+			var ids []string
+			for _, row := range result.Rows {
+				ids = append(ids, string(row[0]))
+			}
+			if got := strings.Join(ids, " "); got != step.want {
+				t.Errorf("%s returns %q (%v), want %q", step.sql, got, result.Err, step.want)
+			}
+		}
+	})
 }

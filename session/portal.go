@@ -249,6 +249,9 @@ func (s *Session) Execute(ctx context.Context, name string, rowsMax uint32, last
 			p.running = true
 			err = txn.Failure(limited, s.execute(limited, p, int64(rowsMax), last, r))
 			p.running, p.failed = false, err != nil
+			if p.statement != nil && s.portals[name] != p { // It has ended with its transaction, and may have rows left.
+				p.Close()
+			}
 			s.pipelined = p.Plan != nil && !isTransactionControl(p.Plan.Raw.Stmt)
 		}
 		if p.finished || err != nil {

@@ -8,7 +8,7 @@ import (
 
 // Held writes
 //
-// Outside of a block, a self-contained write (plan.Writing.SelfContained) is held until its transaction ends: at once, at Sync, or at the end of the
+// Outside of a block, a write that may run twice (plan.Writing.Reruns) is held until its transaction ends: at once, at Sync, or at the end of the
 // query string. Only then does it run, and it needs no locks of rows (attempt.go). If another statement needs its effects earlier, or the client
 // its answer, the write is flushed: it runs as it would in a block.
 
@@ -22,12 +22,22 @@ type Answer interface {
 	Drop()
 }
 
-// keptAnswer is the Answer of a write whose caller waits for it.
-type keptAnswer struct{ raftlog.StatementResult }
+// keptAnswer is the Answer of a write that is a transaction of its own.
+type keptAnswer struct {
+	raftlog.StatementResult
+	portal *Portal
+	// rows are all that the write returns, or nil. The portal cannot keep them, because it is closed with its transaction.
+	rows Rows
+}
 
-func (a *keptAnswer) Fill(result *raftlog.StatementResult) { a.StatementResult = *result }
-func (a *keptAnswer) Settle()                              {}
-func (a *keptAnswer) Drop()                                {}
+func (a *keptAnswer) Fill(result *raftlog.StatementResult) {
+	a.StatementResult = *result
+	if result.Rows.Count > 0 {
+		a.rows, a.portal.Rows = a.portal.Returned(result.Rows), nil
+	}
+}
+func (a *keptAnswer) Settle() {}
+func (a *keptAnswer) Drop()   {}
 
 // heldWrite is a write that has the locks of its tables, and has not run.
 type heldWrite struct {

@@ -68,7 +68,7 @@ func (c *Client) Write(ctx context.Context, p *Portal, last bool, hold func() An
 // conflict it runs again, with the locks that it has.
 func (c *Client) writeAlone(ctx context.Context, p *Portal) (raftlog.StatementResult, error) {
 	for attempt := 1; ; attempt++ {
-		t, answer := c.Begin(Implicit), new(keptAnswer)
+		t, answer := c.Begin(Implicit), &keptAnswer{portal: p}
 		t.keepsLocks = t.oneSnapshot()
 		t.changes.GuessesRowIDs = p.Plan.NamesCtid && attempt <= retriesMax/2 // A provisional ctid would be of no use to its client.
 		var hold func() Answer
@@ -78,8 +78,16 @@ func (c *Client) writeAlone(ctx context.Context, p *Portal) (raftlog.StatementRe
 		result, later, err := t.write(ctx, p, hold)
 		if err != nil {
 			c.Rollback()
-		} else if err = c.Commit(ctx); later {
-			result = answer.StatementResult
+		} else {
+			if !later {
+				answer.Fill(&result)
+			}
+			err = c.Commit(ctx)
+		}
+		if err == nil {
+			result, p.Rows = answer.StatementResult, answer.rows
+		} else if answer.rows != nil {
+			answer.rows.Close()
 		}
 		if !conflicts(err) || attempt == retriesMax {
 			c.unlock(t.commit.index)
