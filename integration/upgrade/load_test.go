@@ -32,10 +32,13 @@ var loadDatabases = []string{"postgres", "busy"}
 const (
 	accounts = 16 // so few that payments meet, and so many that blocks which then fail are not starved
 	lone     = "a lone statement"
+	pipeline = "a pipeline"
+	hotRow   = "a block that inherits its row"
+	withDDL  = "a block with DDL"
 )
 
-// kinds are the ways to pay: by one statement, or in a block of an isolation level.
-var kinds = []string{lone, "READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"}
+// kinds are the ways to pay: those above, or in a block of an isolation level.
+var kinds = []string{lone, pipeline, hotRow, withDDL, "READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"}
 
 type client struct {
 	name, dsn, database, kind string
@@ -122,6 +125,9 @@ func (c *client) run(ctx context.Context, t *testing.T) {
 	var conn *pgx.Conn
 	for i := 0; ctx.Err() == nil; i++ {
 		time.Sleep(40 * time.Millisecond)
+		if c.kind == withDDL { // Each change of the schema costs all clients.
+			time.Sleep(400 * time.Millisecond)
+		}
 		limited, done := context.WithTimeout(context.Background(), time.Minute)
 		var err error
 		if conn == nil || conn.IsClosed() {
@@ -158,6 +164,18 @@ func (c *client) pay(ctx context.Context, conn *pgx.Conn, payment string, accoun
 	if c.kind == lone {
 		_, err := conn.Exec(ctx, `WITH noted AS (INSERT INTO load.journal (payment, account) VALUES ($1, $2))
 			UPDATE load.accounts SET balance = balance + 1 WHERE id = $2`, payment, account)
+		return err
+	}
+	blindly := "INSERT INTO load.journal (payment, account) VALUES ('%s', %d); UPDATE load.accounts SET balance = balance + 1 WHERE id = %[2]d"
+	if sql, ok := map[string]string{
+		pipeline: fmt.Sprintf(blindly, payment, account),
+		hotRow:   "BEGIN; " + fmt.Sprintf(blindly, payment, 0) + "; COMMIT",
+		withDDL:  fmt.Sprintf("DROP TABLE IF EXISTS load.%q; CREATE TABLE load.%[1]q (id int PRIMARY KEY); ", c.name) + fmt.Sprintf(blindly, payment, account),
+	}[c.kind]; ok {
+		_, err := conn.Exec(ctx, sql)
+		if conn.PgConn().TxStatus() == 'E' {
+			conn.Close(ctx)
+		}
 		return err
 	}
 	return pgx.BeginTxFunc(ctx, conn, pgx.TxOptions{BeginQuery: "BEGIN ISOLATION LEVEL " + c.kind}, func(tx pgx.Tx) error {
