@@ -130,7 +130,7 @@ func (a *attempt) run(ctx context.Context) error {
 // chooseLocks decides how the attempt locks, and takes the weak locks of an optimistic one.
 func (a *attempt) chooseLocks(ctx context.Context) error {
 	t := a.tx
-	if a.validates || a.some(func(p *plans.Plan) bool { return !p.SelfContained }) {
+	if a.validates || a.some(func(p *plans.Plan) bool { return !p.Reruns }) {
 		t.Isolation = a.before.isolation
 		return nil
 	}

@@ -103,7 +103,7 @@ func (c *Client) mayHold(portal *Portal) bool {
 	p := portal.Plan
 	seeded := p.Volatile && c.seeded.Begun()
 	showsLevel := p.Effects.Has(effect.AsksSettings) && c.tx != nil && c.tx.oneSnapshot()
-	return p.SelfContained && !p.KeysOff && !p.NamesLocal && !seeded && !showsLevel && portal.namedRows() <= tablewriter.RowsMax
+	return p.Reruns && !p.KeysOff && !p.NamesLocal && !seeded && !showsLevel && portal.namedRows() <= tablewriter.RowsMax
 }
 
 // validates tells whether the rows that a query returns must still be the same when the transaction

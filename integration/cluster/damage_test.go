@@ -151,9 +151,9 @@ func TestDamageOfTheOnlyNode(t *testing.T) {
 	}
 	n.Start()
 	n.WaitReady()
-	n.MustQuery("INSERT INTO t VALUES (2)")
+	n.MustQuery("COMMENT ON TABLE t IS 'the last write'")
 	n.Kill() // nobody can say now where the log had ended
-	if !flip(t, n, "log/*.wal", "INSERT") {
+	if !flip(t, n, "log/*.wal", "the last write") {
 		t.Fatal("the log does not have the text")
 	}
 	badStart(t, startArgs(t), n, "damaged", "the log", "backup")

@@ -51,7 +51,10 @@ func TestPlanningIsInterrupted(t *testing.T) {
 func TestManyConstants(t *testing.T) {
 	t.Parallel()
 	s := pgbench(t)
-	s.exec("insert into pgbench_accounts values (7, 3), (10000, 9999), (10001, 5)")
+	table := s.cat.Relation(s.cat.Schema("public").OID, "pgbench_accounts").Physical
+	if err := s.conn.Exec("INSERT INTO " + table + " (c1, c2) VALUES (7, 3), (10000, 9999), (10001, 5)"); err != nil {
+		t.Fatal(err)
+	}
 	for _, test := range []struct{ sql, want string }{
 		{"select aid from pgbench_accounts where " + many("aid <> %[1]d and bid <> -%[1]d", " and "), "\n10000\n10001\nSELECT 2\n"},
 		{"select aid from pgbench_accounts where " + many("aid = %[1]d + %[1]d - %[1]d", " or "), "\n7\nSELECT 1\n"},

@@ -10,7 +10,7 @@ import (
 func (a planner) notify(s *ast.NotifyStmt) *Statement {
 	a.names.Check(-1, builtin.CheckNotification(s.Channel, s.Payload))
 	a.names.Does(effect.Notifies)
-	return &Statement{Kind: Write, Tag: "NOTIFY", Bounded: true, Writing: Writing{SelfContained: true}}
+	return &Statement{Kind: Write, Tag: "NOTIFY", Bounded: true, Writing: Writing{Reruns: true}}
 }
 
 // OnlyNotifies tells whether a write changes no data, but sends notifications.

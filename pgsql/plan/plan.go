@@ -153,19 +153,21 @@ type Writing struct {
 	// NamedRows is how many rows the text of a Bounded write names.
 	NamedRows int
 	// SelfContained tells that such a write reads no other rows but their parents, and that nothing follows from it: no trigger, no action
-	// of a foreign key, and no effect that a rollback would leave. NOTIFY counts as such a write, and so does a query without tables that draws or notifies.
+	// of a foreign key, and no call of a function that a schema declares.
 	SelfContained bool
-	ByRowID       bool              // such a write names its one row by a key that is the SQLite rowid
-	Conditional   bool              // its WHERE asks for more than the key
-	Serial        *Serial           // of such an INSERT, or nil
-	Modify        *Modify           // nil for a statement that changes no single rows
-	Direct        bool              // it is the part of such a write that is given rows to change
-	Table         *descriptor.Table // Direct: the target, with the unique indexes that it may give keys
-	MeetsRivals   bool              // Direct: these are rows of ON CONFLICT
-	LocksRivals   bool              // MeetsRivals: it locks the rows in its way, as DO UPDATE does
-	target        *catalog.Relation
-	enforced      []uint32     // Direct: the constraints that the rest of its plan checks
-	conversions   []conversion // of an INSERT of one row, if it draws from sequences
+	// Reruns tells that it also has no effect which a rollback would leave. NOTIFY has this too, and so may a query without tables.
+	Reruns      bool
+	ByRowID     bool              // such a write names its one row by a key that is the SQLite rowid
+	Conditional bool              // its WHERE asks for more than the key
+	Serial      *Serial           // of such an INSERT, or nil
+	Modify      *Modify           // nil for a statement that changes no single rows
+	Direct      bool              // it is the part of such a write that is given rows to change
+	Table       *descriptor.Table // Direct: the target, with the unique indexes that it may give keys
+	MeetsRivals bool              // Direct: these are rows of ON CONFLICT
+	LocksRivals bool              // MeetsRivals: it locks the rows in its way, as DO UPDATE does
+	target      *catalog.Relation
+	enforced    []uint32     // Direct: the constraints that the rest of its plan checks
+	conversions []conversion // of an INSERT of one row, if it draws from sequences
 }
 
 // RowID is a parameter, from 1, or a constant. The zero value is none.

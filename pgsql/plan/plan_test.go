@@ -39,7 +39,7 @@ func describe(s *session, sql string) string {
 	for _, p := range []struct {
 		on   bool
 		name string
-	}{{st.Bounded, "bounded"}, {st.Volatile, "volatile"}, {st.Effects.Has(effect.Draws), "sequence"}, {st.Effects.Has(effect.Notifies), "notifies"}, {st.Effects.Has(effect.Locks), "for-update"}, {st.Effects.Has(effect.AsksSession), "session"}} {
+	}{{st.Bounded, "bounded"}, {st.Reruns, "reruns"}, {st.Serial != nil, "serial"}, {st.Volatile, "volatile"}, {st.Effects.Has(effect.Draws), "sequence"}, {st.Effects.Has(effect.Notifies), "notifies"}, {st.Effects.Has(effect.Locks), "for-update"}, {st.Effects.Has(effect.AsksSession), "session"}} {
 		if p.on {
 			b.WriteString(" " + p.name)
 		}

@@ -36,7 +36,7 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 		// nextval() changes the database, and what pg_notify() sends goes through
 		// the log to all nodes: such a query is a write with rows.
 		st.Kind, st.Bounded = Write, st.Bounded && tree.OnlyComputes(q)
-		st.SelfContained = st.Bounded && st.Calls == nil && a.names.Found.Relations == nil && mayRunTwice(q, a.names.Found.Effects)
+		st.Reruns = st.Bounded && st.Calls == nil && a.names.Found.Relations == nil && mayRunTwice(q, a.names.Found.Effects)
 	}
 	a.planQuery(st, q)
 	return st

@@ -30,13 +30,13 @@ func (a planner) describeBounded(st *Statement, q *tree.Query, changes []*RowCha
 	if slices.ContainsFunc(changes, hasConsequences) || found.Effects.Has(effect.Calls) || w.Target.Gone != nil || tree.HasQuery(w.Target.Filter) || readsLate(q) {
 		return
 	}
-	st.SelfContained = mayRunTwice(q, found.Effects)
+	st.SelfContained, st.Reruns = true, mayRunTwice(q, found.Effects)
 	if changes[0].Event != catalog.OnInsert {
-		st.SelfContained = st.SelfContained && !found.Effects.Has(effect.Draws) // A newer version of the row needs a later value.
+		st.Reruns = st.Reruns && !found.Effects.Has(effect.Draws) // A newer version of the row needs a later value.
 		st.ByRowID = rowIDOf(w.Target, q.Where).Known()
 		st.Conditional = len(tree.Conjuncts(q.Where)) > tree.FixedKeyWidth(w.Target, q.Where)
 		w.SetsFirst = found.Volatile && a.explained == nil
-	} else if st.SelfContained && w.Actions[0].Conflict == nil && !found.Effects.Has(effect.AsksDrawn) {
+	} else if st.Reruns && w.Actions[0].Conflict == nil && !found.Effects.Has(effect.AsksDrawn) {
 		a.findSerial(st, q, changes[0])
 	}
 }
@@ -55,9 +55,9 @@ func mayRunTwice(q *tree.Query, effects effect.Set) bool {
 	} else if effects&^harmless != effect.AsksSession {
 		return effects&^harmless == 0
 	}
-	return tree.QueryContains(q, readsClock) && !tree.QueryContains(q, func(x tree.Expr) bool {
+	return tree.QueryContains(q, makesUUID) && !tree.QueryContains(q, func(x tree.Expr) bool {
 		f, calls := x.(*tree.Call)
-		return calls && f.Fn.Effects.Has(effect.AsksSession) && !readsClock(x)
+		return calls && f.Fn.Effects.Has(effect.AsksSession) && !makesUUID(x)
 	})
 }
 
@@ -66,9 +66,9 @@ func setsSequence(x tree.Expr) bool {
 	return calls && f.Fn.Name == "setval"
 }
 
-func readsClock(x tree.Expr) bool {
+func makesUUID(x tree.Expr) bool {
 	f, calls := x.(*tree.Call)
-	return calls && (f.Fn.Name == builtin.AscendingUUID || f.Fn.Name == "clock_timestamp")
+	return calls && f.Fn.Name == builtin.AscendingUUID
 }
 
 // leastIntegers has the smallest value of each type that a Serial may have.

@@ -114,7 +114,7 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 			planned := New(part, raw, text, cat)
 			planned.Catalog, planned.ForPart = nil, len(p.parts)+1
 			p.parts = append(p.parts, planned)
-			if st.SelfContained {
+			if st.Reruns {
 				p.OptimisticLocks = append(p.OptimisticLocks, optimisticLocks(part, cat)...)
 			}
 		}
