@@ -121,7 +121,7 @@ func (l *largeCommit) choose(ctx context.Context) error {
 	for i := range l.sizes.Tables {
 		table := &l.sizes.Tables[i]
 		table.Streamed = l.slots == 0 && table.Changes.Rows() > 0
-		table.Followed = table.Changes.Moved > 0 && !t.private(table.OID) && l.sizes.AreFollowed()
+		table.Followed = table.ReusesPlaces(cat) && !t.private(table.OID) && l.sizes.AreFollowed()
 		if err := t.survey().Measure(newest, cat, table); err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@ package bulk
 import (
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/changeset"
@@ -17,7 +18,7 @@ type Table struct {
 	Postings int64
 	// Streamed tells that the change stream needs each row that has changed. A table that is replaced shows none.
 	Streamed bool
-	// Followed tells that others may wait for rows which have got other rowids. A table that is replaced does not show where these are.
+	// Followed tells that others may wait for rows which have left their places. A table that is replaced does not show what has become of these.
 	Followed bool
 	// Unlike tells that a copy would have other keys than apply computes for one of its indexes.
 	Unlike bool
@@ -132,4 +133,11 @@ func (s Sizes) AreFollowed() bool {
 		rows += t.Changes.Moved + t.Changes.Deleted
 	}
 	return rows <= sqlfsm.FollowedRowsMax
+}
+
+// ReusesPlaces tells whether a look at the old rowid of a row could mislead a waiter: the row has another, or a new row may have that one. The
+// second is not worth a patch of very many rows.
+func (t *Table) ReusesPlaces(cat *catalog.Catalog) bool {
+	w, r := t.Changes, cat.RelationByOID(t.OID)
+	return w.Moved > 0 || w.Deleted > 0 && w.Inserted > 0 && w.Rows() <= sqlfsm.FollowedRowsMax && r != nil && r.RowIDPrimaryKey() != nil
 }

@@ -16,6 +16,14 @@ UPDATE child SET id = id + 1 RETURNING *;
 COMMIT;
 TABLE child;
 
+-- A domain is tested before NOT NULL.
+CREATE DOMAIN amount AS int CHECK (VALUE >= 0);
+CREATE TABLE paid (amount amount, note text NOT NULL);
+INSERT INTO paid VALUES (-1);
+
+-- A parent has to be there at the end of its child's statement.
+INSERT INTO child VALUES (9, 9) \; INSERT INTO parent VALUES (9);
+
 -- Serial columns, whether or not an expression reads them.
 CREATE TABLE down (note text, id smallint GENERATED ALWAYS AS IDENTITY (INCREMENT -5 MINVALUE -27) UNIQUE);
 INSERT INTO down VALUES ('a'), ('b'), ('c') RETURNING id, *;
