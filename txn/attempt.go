@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"polyreme/locks"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
@@ -47,6 +48,8 @@ type attempt struct {
 	caution caution
 	// optimistic tells that this run locks no rows, and yields that its locks are those of locks.Request.Yields.
 	optimistic, yields bool
+	// blind tells that it is optimistic, has one plain INSERT, and leaves the keys and the parents to apply. It takes no snapshot.
+	blind bool
 	// validates tells that the writes have read rows which they leave unchanged, and that SERIALIZABLE has to check these.
 	validates bool
 	// drawn has the values of sequences, which each run gets again. placeholders stands in for them, or is nil.
@@ -209,6 +212,8 @@ func (a *attempt) takeState(ctx context.Context) (err error) {
 		err = t.reach(ctx, raftlog.Interest{})
 	} else if a.some(func(p *plans.Plan) bool { return p.Target != 0 && !p.InsertsValues() }) {
 		err = t.reachIndex(ctx, t.index)
+	} else if p := a.writes[0].portal.Plan; len(a.writes) == 1 && !isChildAndParent(p) {
+		return a.takeNoState(ctx, p)
 	}
 	if err != nil {
 		return err
@@ -225,6 +230,27 @@ func (a *attempt) takeState(ctx context.Context) (err error) {
 	return nil
 }
 
+// isChildAndParent tells whether the table of a write is at both ends of foreign keys. Apply only counts violations, so a new row that is the parent of an
+// old orphan would make up for the parent that it lacks itself.
+func isChildAndParent(p *plans.Plan) bool {
+	refers := func(it locks.Item) bool { return it.Mode == locks.OptimisticRefer }
+	return len(p.Catalog.ReferencingForeignKeys(p.Target)) > 0 && (p.Temporary || slices.ContainsFunc(p.OptimisticLocks, refers))
+}
+
+// takeNoState makes the attempt blind. It gets a connection for its functions, but pins no snapshot, which would cost more than the INSERT itself.
+func (a *attempt) takeNoState(ctx context.Context, p *plans.Plan) error {
+	t := a.tx
+	reader, err := t.node.Store.Lease(ctx)
+	if err != nil {
+		return err
+	}
+	t.dropState()
+	reader.Index, reader.Schema = t.node.Store.AppliedIndex(), raftlog.SchemaVersion(p.Version)
+	t.state, a.blind = t.stateOf(reader), true
+	t.state.catalog = p.Catalog.Replicated()
+	return nil
+}
+
 // leavesRows tells whether a write has not changed all rows that it names.
 func (a *attempt) leavesRows() bool {
 	for i, result := range a.results {
@@ -238,7 +264,7 @@ func (a *attempt) leavesRows() bool {
 // confirmState returns errRefused unless the writes would do the same on the newest state.
 func (a *attempt) confirmState(ctx context.Context) error {
 	t, store := a.tx, a.tx.node.Store
-	if a.placeholders != nil {
+	if a.blind || a.placeholders != nil {
 		return errRefused
 	}
 	state := t.state.Index
@@ -317,7 +343,7 @@ func (a *attempt) undo(ctx context.Context, lost bool) (err error) {
 		t.drawn.values, t.drawn.last = maps.Clone(a.before.current), a.before.last
 	}
 	a.caution, a.drawn = min(a.caution+1, ordinaryLocks), a.drawn.Again()
-	a.optimistic, a.yields, a.placeholders, a.results = false, false, nil, nil
+	a.optimistic, a.blind, a.yields, a.placeholders, a.results = false, false, false, nil, nil
 	if lost {
 		t.unlock(0)
 		for i := 0; err == nil && i < len(a.writes); i++ {

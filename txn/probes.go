@@ -52,7 +52,7 @@ func (c *Client) Threshold(bytes int64) int64 {
 
 // inspected runs a commit under the node's inspection, if there is one.
 func (cm *committer) inspected(ctx context.Context, send func(context.Context) error) error {
-	if cm.tx.node.Probes.Inspect == nil || !cm.tx.hasRun || cm.isPrepared() || cm.tx.attempt.placeholders != nil {
+	if cm.tx.node.Probes.Inspect == nil || !cm.tx.hasRun || cm.isPrepared() || cm.tx.attempt.blind || cm.tx.attempt.placeholders != nil {
 		return send(ctx)
 	}
 	if err := cm.inspect(ctx); err != nil {

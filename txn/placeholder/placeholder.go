@@ -4,7 +4,7 @@
 // which is a transaction of its own. So where no expression reads the column (plan.Serial), nextval gives the executor placeholders. The
 // entry has "the next values of this sequence" in their place, and its result tells these values, for RETURNING and currval.
 //
-// The placeholders are the smallest values of the column's type. If a stored row has one of them as its key, the statement fails, and
+// The placeholders are the smallest values of the column's type. If a stored row has one of them as its key, the statement may fail, and
 // its caller runs it again with true values, as after any other failure.
 package placeholder
 

@@ -288,6 +288,9 @@ func (b *Batch) finish(violation error) error {
 
 // findParents locks the parents that the new rows refer to, and marks the rows that lack one.
 func (b *Batch) findParents() error {
+	if b.round.own.source == nil {
+		return nil
+	}
 	refs := b.statement.References
 	searches := make([]parentSearch, len(refs))
 	for i, ref := range refs {

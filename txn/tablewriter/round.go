@@ -13,7 +13,7 @@ import (
 // State is what one round reads.
 type State struct {
 	Catalog *catalog.Catalog
-	// Own is the transaction's snapshot with its changes.
+	// Own is the transaction's snapshot with its changes. It is nil for new rows whose keys and parents only apply looks for.
 	Own storage.Snapshot
 	// Stale are the tables in which Own lacks commits of others. At READ COMMITTED there are none.
 	Stale []uint32

@@ -57,7 +57,7 @@ func (b *Batch) probeKeys(c *Change, row []types.Value) error {
 		}
 		u.key = key
 		u.rank, u.inBatch = u.search(key)
-		if !u.inBatch {
+		if !u.inBatch && b.round.own.source != nil {
 			if u.stored, err = b.round.current(&u.Search, key, u.vacated); err != nil {
 				return err
 			}

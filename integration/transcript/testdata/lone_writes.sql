@@ -16,6 +16,12 @@ UPDATE child SET id = id + 1 RETURNING *;
 COMMIT;
 TABLE child;
 
+-- The parent of an orphan needs a parent, too.
+CREATE TABLE grandchild (child int);
+INSERT INTO grandchild VALUES (5);
+ALTER TABLE grandchild ADD FOREIGN KEY (child) REFERENCES child NOT VALID;
+INSERT INTO child VALUES (5, 5);
+
 -- A domain is tested before NOT NULL.
 CREATE DOMAIN amount AS int CHECK (VALUE >= 0);
 CREATE TABLE paid (amount amount, note text NOT NULL);
