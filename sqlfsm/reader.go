@@ -172,6 +172,7 @@ var (
 type pool struct {
 	store    *Store
 	slots    chan struct{} // one for each lease of a read connection
+	opening  chan struct{} // holds a token while a read connection is being opened
 	calm     calm
 	favoured quota // of its readers
 
@@ -189,6 +190,7 @@ type pool struct {
 func (p *pool) init(s *Store) {
 	p.store = s
 	p.slots = make(chan struct{}, leasesPerClient*s.config.Readers)
+	p.opening = make(chan struct{}, 1)
 	p.leases = make(map[*lease]struct{})
 }
 
@@ -207,7 +209,7 @@ func (p *pool) take(ctx context.Context, l *lease) (*connection, error) {
 	}
 	own, err := p.admit(ctx, l, true)
 	if err == nil && own == nil {
-		own, err = p.openReader()
+		own, err = p.grow(ctx)
 	}
 	if err != nil {
 		<-p.slots
@@ -215,6 +217,24 @@ func (p *pool) take(ctx context.Context, l *lease) (*connection, error) {
 		return nil, err
 	}
 	return own, nil
+}
+
+// grow opens a connection, unless one has come back by the caller's turn. A connection takes about a megabyte, and opening it takes longer than most
+// statements do. So a burst of clients shares a few, and does not get one each.
+func (p *pool) grow(ctx context.Context) (*connection, error) {
+	select {
+	case p.opening <- struct{}{}:
+		defer func() { <-p.opening }()
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
+	p.mu.Lock()
+	own := p.takeIdleLocked()
+	p.mu.Unlock()
+	if own != nil {
+		return own, nil
+	}
+	return p.openReader()
 }
 
 // admit begins a lease, with an idle connection if one is wanted and there.
