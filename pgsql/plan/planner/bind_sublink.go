@@ -58,7 +58,11 @@ func (p *planner) bindConditions(rows relation, conditions, met []tree.Expr) rel
 			if slices.ContainsFunc(left, (*expr.Expr).Volatile) || !readsOf(left).Meets(rows.props().outputs) || inner.props().volatile && !p.settled(inner.props().outer) {
 				quals = append(quals, p.quantified(link, left, inner, columns))
 			} else {
+				correlated := inner.props().outer.Meets(rows.props().outputs)
 				rows = semiJoin(exec.SemiJoin, rows, inner, expr.Conjuncts(p.comparisonWith(link, left, columns)))
+				if j, ok := rows.(*join); ok {
+					j.correlated = correlated
+				}
 			}
 		default:
 			quals = append(quals, expr.Conjuncts(p.bind(x))...)

@@ -39,13 +39,15 @@ type join struct {
 	kind        exec.JoinKind
 	left, right relation
 	on          []*expr.Expr
+	// correlated tells that it stands for IN with a sub-query that reads the left side.
+	correlated bool
 }
 
 func newJoin(kind exec.JoinKind, left, right relation, on []*expr.Expr) relation {
 	if kind == exec.RightJoin {
 		kind, left, right = exec.LeftJoin, right, left
 	}
-	r := &join{above(left, right), kind, left, right, on}
+	r := &join{above(left, right), kind, left, right, on, false}
 	r.computes(on...)
 	return r
 }

@@ -162,17 +162,17 @@ func (c *recheck) ofMerge(r *join) *path {
 		source, target = target, source
 	}
 	if !c.unmatched {
-		return c.ofJoin(&join{r.properties, exec.LeftJoin, source, target, []*expr.Expr{expr.Any(c.noSource, expr.All(r.on...))}})
+		return c.ofJoin(&join{r.properties, exec.LeftJoin, source, target, []*expr.Expr{expr.Any(c.noSource, expr.All(r.on...))}, false})
 	}
 	matched := &filter{properties: *target.props(), input: target, quals: []*expr.Expr{expr.Negated(c.noSource)}}
-	return c.filtered(c.ofJoin(&join{r.properties, exec.LeftJoin, matched, source, r.on}), []*expr.Expr{c.noSource}, r.outputs)
+	return c.filtered(c.ofJoin(&join{r.properties, exec.LeftJoin, matched, source, r.on, false}), []*expr.Expr{c.noSource}, r.outputs)
 }
 
 func (c *recheck) ofJoin(r *join) *path {
 	if r.kind == exec.FullJoin && c.noSource != nil {
 		return c.ofMerge(r)
 	} else if r.kind == exec.FullJoin { // a side can be locked only where some condition rejects the rows that lack it
-		r = &join{r.properties, exec.LeftJoin, r.left, r.right, r.on}
+		r = &join{r.properties, exec.LeftJoin, r.left, r.right, r.on, false}
 		if !r.left.props().outputs.Meets(c.rowids) {
 			r.left, r.right = r.right, r.left
 		}
@@ -199,8 +199,12 @@ func (c *recheck) ofJoin(r *join) *path {
 }
 
 // matchedBefore returns the conditions of a semi join over the values that its left side had when it was found. PostgreSQL keeps the
-// row of the sub-query that has matched then, and tests the newest version against that row alone.
+// row of the sub-query that has matched then, and tests the newest version against that row alone. It runs a sub-query again
+// that depends on the left side in another way than by the conditions of EXISTS.
 func (c *recheck) matchedBefore(r *join) (conditions []*expr.Expr) {
+	if r.kind != exec.SemiJoin || r.correlated || r.right.props().outer.Meets(r.left.props().outputs) {
+		return nil
+	}
 	asFound := func(x *expr.Expr) *expr.Expr {
 		if x.Kind != expr.Column || !x.Reads().Within(r.left.props().outputs) {
 			return nil
@@ -210,7 +214,7 @@ func (c *recheck) matchedBefore(r *join) (conditions []*expr.Expr) {
 		return expr.ColumnAt(kept.To, x.Type)
 	}
 	for _, x := range r.on {
-		if r.kind == exec.SemiJoin && !x.Volatile() && !x.Costly() {
+		if !x.Volatile() && !x.Costly() {
 			conditions = append(conditions, expr.Replace(x, asFound))
 		}
 	}
