@@ -204,7 +204,7 @@ type Operation struct {
 	Expect    []byte        // nil, or the digest of the result that the client was shown
 	StepsMax  int64         // of SQLite's machine that SQL may take for each set; 0 where its table bounds them
 	Builds    string        // the table of whose rows it makes an index or, with a Verb, a copy; it is not in the log
-	Moves     bool          // OpChangeRow deletes rows that an UPDATE gives other keys, or inserts them again in that order
+	Moves     bool          // RowChange.Moves
 }
 
 // Entry is one transaction or control command, as the log carries it.

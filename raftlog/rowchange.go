@@ -21,7 +21,7 @@ type RowChange struct {
 	// FromLast tells that a key counts back from the last row of the table. That is how a transaction finds the rows that it has
 	// inserted into a table which numbers them, since they may get other numbers at its place in the log.
 	FromLast bool
-	// Moves tells that the rows are deleted, or inserted again in the same order, because an UPDATE has given them other keys.
+	// Moves tells that an UPDATE gives the rows other rowids. Release 0.3 logs that as a Delete, and an Insert in the same order.
 	Moves bool
 	// ForUpdate tells that the rows of an Update were locked FOR UPDATE. FOR KEY SHARE takes that for a change of their keys.
 	ForUpdate bool

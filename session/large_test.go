@@ -248,11 +248,16 @@ func TestWaiterFollowsManyKeys(t *testing.T) {
 				node := sqltest.StartWith(t, 1, sqltest.Options{Unchecked: true}).Nodes[0]
 				large, waiter := node.Connect(), node.Connect()
 				must(t, large, "CREATE TABLE t (id int PRIMARY KEY, code int, n int); INSERT INTO t SELECT i, i FROM generate_series(1, "+rows+") i")
+				must(t, large, "CREATE TABLE child (id int PRIMARY KEY REFERENCES t)")
 				must(t, large, "BEGIN; UPDATE t SET id = -id")
+				orphan := sqltest.Later(t, node.Connect(), "INSERT INTO child VALUES (5)")
 				answer := sqltest.Later(t, waiter, "UPDATE t SET n = 1 WHERE code = 39000 RETURNING id")
 				must(t, large, "COMMIT")
 				if got := <-answer; got != want {
 					t.Errorf("the UPDATE gives %q, want %q", got, want)
+				}
+				if got := <-orphan; got != "ERROR 23503" {
+					t.Errorf("the INSERT of a child gives %q", got)
 				}
 			})
 		})

@@ -18,6 +18,8 @@ type committer struct {
 	tx *Transaction
 	// ending follows all other operations of the entry. Only PREPARE TRANSACTION has one.
 	ending []raftlog.Operation
+	// trustsLocks tells that the transaction has locked more rows than its entry can check.
+	trustsLocks bool
 	// index is where the log has the transaction, and 0 until then.
 	index raftlog.Index
 	// inspection follows the COMMIT in tests, and is nil otherwise.
@@ -148,9 +150,7 @@ func (cm *committer) beforeEntry(ctx context.Context) error {
 	if err := (&largeCommit{tx: t}).run(ctx); err != nil {
 		return err
 	}
-	if t.changes.TrustsLocks && t.attempt.optimistic {
-		return t.attempt.needLocks()
-	} else if t.attempt.optimistic { // It has taken these locks first.
+	if t.attempt.optimistic { // It has taken these locks first.
 		return nil
 	}
 	return cm.lockTables(ctx, t.changes.Written())

@@ -174,7 +174,7 @@ func (cm *committer) lockConditions() (conditions []raftlog.Condition) {
 			conditions = append(conditions, raftlog.Condition{Relation: it.Key.Relation, Index: t.lockedAt[it.Key.Relation].index})
 		}
 	}
-	if t.changes.TrustsLocks {
+	if cm.trustsLocks {
 		conditions = append(conditions, t.standing)
 	}
 	return append(conditions, t.changes.Conditions()...)

@@ -441,7 +441,7 @@ func (t *Transaction) keepLocked(ctx context.Context, p *Portal, rows []rowlocks
 	if len(kept) == 0 {
 		return nil
 	} else if t.changes.ExpectedBytes() > t.ledgerBytes() && (!t.comparesReads() || len(t.savepoints) == 0) {
-		t.changes.TrustsLocks = true
+		t.commit.trustsLocks = true
 		return nil
 	}
 	return t.expectRows(ctx, p.Plan, kept, stale)

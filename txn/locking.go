@@ -279,11 +279,16 @@ func (c *Client) lockError(ctx context.Context, g locks.Grant) error {
 // errMoved is for a statement that has waited for a row which it cannot follow, and must not take for deleted. That row is in
 // another partition now, or is one of very many that have got other keys.
 func errMoved(p *plans.Plan) error {
-	if slices.ContainsFunc(p.ReadsRelations, func(table uint32) bool { return p.Catalog.RelationByOID(table).Bound != nil }) {
+	if slices.ContainsFunc(p.ReadsRelations, func(table uint32) bool { return isPartition(p.Catalog, table) }) {
 		return errMovedPartition()
 	}
 	e := rowlocks.ErrUpdated()
 	return e.Client.WithDetail("Another transaction has changed the primary keys of too many rows to follow them.")
+}
+
+func isPartition(cat *catalog.Catalog, table uint32) bool {
+	r := cat.RelationByOID(table)
+	return r != nil && r.Bound != nil
 }
 
 func errMovedPartition() error {

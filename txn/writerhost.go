@@ -126,7 +126,8 @@ func (h *writerHost) Lock(ctx context.Context, r locks.Request) (g locks.Grant, 
 	}
 	h.needed = max(h.needed, g.AsNewAs())
 	changesOnly := func(it locks.Item) bool { return it.Mode == locks.AwaitChange }
-	if err == nil && g.Moved && !upserts && !slices.ContainsFunc(r.Items, changesOnly) {
+	inPartition := func(it locks.Item) bool { return isPartition(t.node.Catalogs.Last(), it.Key.Relation) }
+	if err == nil && g.Moved && !upserts && !slices.ContainsFunc(r.Items, changesOnly) && slices.ContainsFunc(r.Items, inPartition) {
 		return g, errMovedPartition()
 	}
 	return g, err

@@ -56,8 +56,3 @@ func (r *Relation) DeclaredPrimaryKey() *Constraint {
 	}
 	return nil
 }
-
-// MayHaveOrphans tells whether the table has a foreign key that is NOT VALID.
-func (r *Relation) MayHaveOrphans() bool {
-	return slices.ContainsFunc(r.Enforced(), func(k *Constraint) bool { return k.Kind == ForeignKey && !k.Validated })
-}

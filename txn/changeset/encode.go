@@ -29,6 +29,8 @@ type encoder struct {
 	kind      *kind
 	bytes     int64
 	automatic bool
+	// left has the rowid and the hash of a row that moves, until its next version comes.
+	left [2]types.Value
 	// memory is ready for the bytes of values.
 	memory []byte
 }
@@ -96,6 +98,10 @@ func (e *encoder) note(k *kind, note []byte) error {
 
 func (e *encoder) row(k *kind, v *writebuffer.Version) error {
 	key, automatic := e.keyOf(k, v)
+	if k.change.Moves && v.Deleted() {
+		e.left = [2]types.Value{key, types.IntValue(v.Hash)}
+		return nil
+	}
 	if k != e.kind || automatic != e.automatic {
 		if err := e.flush(); err != nil {
 			return err
@@ -104,6 +110,8 @@ func (e *encoder) row(k *kind, v *writebuffer.Version) error {
 	}
 	if v.Found() {
 		e.op.Params = append(e.op.Params, key, types.IntValue(v.Hash))
+	} else if k.change.Action == raftlog.Update {
+		e.op.Params = append(e.op.Params, e.left[:]...)
 	} else if len(e.op.Change.New) > len(k.fields) {
 		e.op.Params = append(e.op.Params, key)
 	}

@@ -112,18 +112,18 @@ func (w *writer) moves(c *tablewriter.Change) bool {
 // sameShape tells whether two changes of old rows can be sets of one operation. That operation must not assign a foreign key its own value, for
 // apply would refuse a row that has long been an orphan.
 func (w *writer) sameShape(a, b *tablewriter.Change) bool {
-	if a.New == nil || w.moves(a) || w.moves(b) {
-		return w.moves(a) == w.moves(b)
+	if a.New == nil {
+		return true
 	}
 	for i, f := range w.Table.Fields {
 		if f.Refers && a.Differs[i] != b.Differs[i] {
 			return false
 		}
 	}
-	return a.ForUpdate == b.ForUpdate
+	return a.ForUpdate == b.ForUpdate && w.moves(a) == w.moves(b)
 }
 
-// replace deletes or updates rows of one shape. Rows that get other rowids all go, and come again.
+// replace deletes or updates rows of one shape.
 func (w *writer) replace(rows []*tablewriter.Change) error {
 	if len(rows) == 0 {
 		return nil
@@ -134,19 +134,34 @@ func (w *writer) replace(rows []*tablewriter.Change) error {
 		return w.append(deletion, rows, nil)
 	}
 	w.tally.Updated += int64(len(rows))
-	if deletion.Moves {
-		w.tally.Moved += int64(len(rows))
-		if err := w.append(deletion, rows, nil); err != nil {
-			return err
-		}
-		return w.insert(rows)
-	}
 	assigned := w.assigned(rows)
-	update := raftlog.RowChange{Action: raftlog.Update, ForUpdate: rows[0].ForUpdate, Old: w.Table.Hashed}
+	update := raftlog.RowChange{Action: raftlog.Update, Moves: deletion.Moves, ForUpdate: rows[0].ForUpdate, Old: w.Table.Hashed}
 	for _, i := range assigned {
 		update.New = append(update.New, w.Table.Names[i])
 	}
+	if deletion.Moves {
+		return w.move(w.describe(deletion), w.describe(update), rows)
+	}
 	return w.append(update, rows, assigned)
+}
+
+// move updates rows that get other rowids. The buffer deletes each and inserts it again. The log gets the two as one update, so that
+// apply tests only the foreign keys that change.
+func (w *writer) move(leave, arrive writebuffer.Change, rows []*tablewriter.Change) error {
+	w.tally.Moved += int64(len(rows))
+	arrive.Fields = w.rows.Fields(w.Table.Names)
+	for _, c := range rows {
+		leave.RowID, leave.Hash = c.Place, c.Hash
+		if err := w.rows.Delete(&leave); err != nil {
+			return err
+		}
+		arrive.RowID, arrive.Values = c.New[w.Table.RowID].Int64(), c.New
+		if err := w.rows.Insert(&arrive); err != nil {
+			return err
+		}
+		w.tally.weigh(&arrive, c.OldBytes)
+	}
+	return nil
 }
 
 // assigned returns the fields that differ in any of some rows. That is at least one, also where nothing differs.
@@ -178,7 +193,7 @@ func (w *writer) insert(rows []*tablewriter.Change) error {
 			c.Place = next + int64(i)
 		}
 	}
-	return w.append(raftlog.RowChange{Action: raftlog.Insert, Moves: rows[0].Found, New: w.Table.Names}, rows, nil)
+	return w.append(raftlog.RowChange{Action: raftlog.Insert, New: w.Table.Names}, rows, nil)
 }
 
 // append gives the buffer a version of each row. assigned are the fields of an update.
@@ -201,9 +216,7 @@ func (w *writer) append(change raftlog.RowChange, rows []*tablewriter.Change, as
 			if next.Values = c.New; w.Table.RowID != descriptor.None {
 				next.RowID = c.New[w.Table.RowID].Int64()
 			}
-			if !c.Found {
-				c.Place = next.RowID
-			}
+			c.Place = next.RowID
 			err = w.rows.Insert(&next)
 		}
 		w.tally.weigh(&next, c.OldBytes)
@@ -218,9 +231,6 @@ func (w *writer) describe(change raftlog.RowChange) writebuffer.Change {
 	}
 	change.Relation = w.Table.Relation.OID
 	key := kindKey{change: w.set.Session.operations.Operation(change).Change, rows: w.rows, numbers: w.Table.RowID == descriptor.None, keysOff: w.Plan.KeysOff}
-	if change.Moves && w.Table.Relation.MayHaveOrphans() { // Apply inserts such a row anew, and would refuse an orphan.
-		key.keysOff, w.set.TrustsLocks = true, true
-	}
 	tag := w.set.tagOf(key, kind{settings: w.Settings, keysOff: key.keysOff, change: key.change, rows: w.rows, numbers: key.numbers})
 	k := &w.set.kinds[tag-1]
 	if k.plan = w.Plan; k.fields == nil {

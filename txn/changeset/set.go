@@ -27,8 +27,6 @@ type Set struct {
 	Unlisted []locks.Item
 	// GuessesRowIDs gives new rows the rowids that follow the stored ones. If others take these first, the entry is refused.
 	GuessesRowIDs bool
-	// TrustsLocks tells that apply cannot check all that the locks of the transaction keep true.
-	TrustsLocks bool
 	// Replaced is nil unless COMMIT has sent tables ahead.
 	Replaced *Replaced
 

@@ -16,6 +16,13 @@ UPDATE child SET id = id + 1 RETURNING *;
 COMMIT;
 TABLE child;
 
+-- A row that gets another key may become the parent that an earlier statement has named.
+CREATE TABLE early (child int REFERENCES child DEFERRABLE INITIALLY DEFERRED);
+BEGIN;
+INSERT INTO early VALUES (4);
+UPDATE child SET id = 4;
+COMMIT;
+
 -- The parent of an orphan needs a parent, too.
 CREATE TABLE grandchild (child int);
 INSERT INTO grandchild VALUES (5);
