@@ -127,7 +127,10 @@ func (c *Client) Contested(items []locks.Item) bool { return c.locks.Contested(i
 
 // LockTables is LOCK TABLE. What follows in the transaction sees what it has waited for.
 func (c *Client) LockTables(ctx context.Context, items []locks.Item, wait locks.Wait) error {
-	return c.lockTables(ctx, items, wait, false)
+	if err := c.lockTables(ctx, items, wait, false); err != nil || c.Shares() {
+		return err
+	}
+	return c.tx.followOthers(ctx)
 }
 
 // Unlock gives up the locks of a command that goes over many tables, each as if in a transaction of its own.
