@@ -29,6 +29,7 @@ func largeChangesAmong(t *testing.T, r release) {
 			"CREATE INDEX ON t (n DESC, id)",
 			"CREATE UNIQUE INDEX CONCURRENTLY ON t (left(word, 32), nullif(id % 2, 0))",
 			"UPDATE t SET n = 1 WHERE id % 10 = 0",
+			"UPDATE t SET id = -id WHERE id % 20 = 0",
 			"CREATE TABLE wide (word text); CREATE TABLE after (n int)",
 			"BEGIN; INSERT INTO wide VALUES (repeat('x', 300000)); INSERT INTO after VALUES (1); PREPARE TRANSACTION 'p'",
 			"COMMIT PREPARED 'p'",
