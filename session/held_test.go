@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"polyreme/internal/sqltest"
+	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 )
 
@@ -182,6 +183,32 @@ func TestLongReturningOfAPortal(t *testing.T) {
 			if got := strings.Join(ids, " "); got != step.want {
 				t.Errorf("%s returns %q (%v), want %q", step.sql, got, result.Err, step.want)
 			}
+		}
+	})
+}
+
+// TestRefusedWriteLetsItsHeirGoFirst: a lone UPDATE offers its row, and runs again while its heir waits for its end.
+func TestRefusedWriteLetsItsHeirGoFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const increment = "UPDATE t SET n = n + 1 WHERE id = 1"
+		c := sqltest.Start(t, 2)
+		block, decided := c.Nodes[1].Connect(), make(chan struct{})
+		must(t, block, heldSchema)
+		must(t, block, "BEGIN; "+increment)
+		lone := sqltest.Later(t, c.Nodes[0].Connect(), increment+" RETURNING n")
+		c.Watch(func(e *raftlog.Entry) {
+			c.Watch(func(*raftlog.Entry) {})
+			c.ServeNotice(e)
+			<-decided
+			e.Operations[0].Params[1] = types.IntValue(0) // The row has another hash.
+		})
+		must(t, block, "ROLLBACK")
+		time.Sleep(time.Second)
+		must(t, block, "BEGIN; "+increment)
+		heir := sqltest.Later(t, block, "COMMIT")
+		close(decided)
+		if committed, got := <-heir, <-lone; committed != "" || got != "2" {
+			t.Errorf("the heir's COMMIT answers %q, and the UPDATE %q", committed, got)
 		}
 	})
 }

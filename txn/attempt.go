@@ -71,6 +71,9 @@ var errRefused = rowlocks.ErrUpdated()
 // errCircle ends an attempt that is in a deadlock with nothing but other attempts.
 var errCircle = rowlocks.ErrDeadlock()
 
+// circlesMax is how often one transaction gives way like that.
+const circlesMax = 1000
+
 // commitHeld commits a transaction that has held writes, and answers them.
 func (t *Transaction) commitHeld(ctx context.Context) error {
 	a := &t.attempt
@@ -79,15 +82,15 @@ func (t *Transaction) commitHeld(ctx context.Context) error {
 	if a.some(func(p *plans.Plan) bool { return p.Effects.Has(effect.AsksDrawn) }) {
 		a.before.current, a.before.last = maps.Clone(t.drawn.values), t.drawn.last
 	}
-	for number := 1; ; number++ {
+	for number, circles := 1, 0; ; number++ {
 		t.changes.GuessesRowIDs = number <= retriesMax/2 && a.some(func(p *plans.Plan) bool { return p.NamesCtid })
 		err := a.run(ctx)
 		t.weakLocks.Release(t.commit.index)
 		if err != nil && a.placeholders != nil { // Its rows have no true values.
 			a.results = nil
 		}
-		if errors.Is(err, errCircle) { // The others go on now, so this run does not count.
-			number--
+		if errors.Is(err, errCircle) && circles < circlesMax { // The others go on now, so this run does not count.
+			number, circles = number-1, circles+1
 		} else if !conflicts(err) || number == retriesMax {
 			return answer(a.writes, a.results, err)
 		}
@@ -331,6 +334,7 @@ func (a *attempt) needLocks() error {
 // undo takes back a run, and prepares the next. lost tells that a fault has taken the locks of the tables.
 func (a *attempt) undo(ctx context.Context, lost bool) (err error) {
 	t := a.tx
+	offered := t.hot.takesPart() && len(t.hot.awaited) > 0
 	t.reads.stopIdleTimer()
 	t.reads.cut(0)
 	t.state.release()
@@ -344,7 +348,7 @@ func (a *attempt) undo(ctx context.Context, lost bool) (err error) {
 	}
 	a.caution, a.drawn = min(a.caution+1, ordinaryLocks), a.drawn.Again()
 	a.optimistic, a.blind, a.yields, a.placeholders, a.results = false, false, false, nil, nil
-	if lost {
+	if lost || offered { // Its heirs wait for the end of all its locks.
 		t.unlock(0)
 		for i := 0; err == nil && i < len(a.writes); i++ {
 			err = t.Admit(ctx, a.writes[i].portal)

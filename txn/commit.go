@@ -81,7 +81,7 @@ func (cm *committer) finishWork(ctx context.Context) (err error) {
 	return err
 }
 
-// run commits a transaction whose client has been shown the results of all statements.
+// run commits a transaction all of whose statements have run.
 func (cm *committer) run(ctx context.Context) error { return cm.inspected(ctx, cm.logChanges) }
 
 // logChanges has the log take the changes.

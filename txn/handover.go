@@ -62,8 +62,12 @@ func (h *handOver) undo() {
 	}
 }
 
-// takesPart tells whether the transaction may offer and inherit rows.
+// takesPart tells whether the transaction may offer and inherit rows. Held writes that have offered one have to give up all locks
+// before they run again, which only a transaction without other statements may.
 func (h *handOver) takesPart() bool {
+	if h.tx.attempting() && !h.tx.attempt.isLone() {
+		return false
+	}
 	return !h.tx.oneSnapshot() && !h.tx.changesSchema() && h.tx.writes <= handOverWritesMax
 }
 
