@@ -22,7 +22,6 @@ type emitter struct {
 	common    *tree.Common
 	constants int // among operands (another)
 	joins     int // || between texts
-	verb      int // Op.Verb
 
 	calls     int // of functions whose bodies are being written, one within the other
 	callStart int // where the outermost of them begins in the text
