@@ -196,16 +196,8 @@ func (p *pool) init(s *Store) {
 
 // take returns an idle connection or opens one.
 func (p *pool) take(ctx context.Context, l *lease) (*connection, error) {
-	select {
-	case p.slots <- struct{}{}:
-	default:
-		select {
-		case p.slots <- struct{}{}:
-		case <-ctx.Done():
-			return nil, context.Cause(ctx)
-		case <-time.After(leaseWait):
-			return nil, errNoReader
-		}
+	if err := takeToken(ctx, p.slots); err != nil {
+		return nil, err
 	}
 	own, err := p.admit(ctx, l, true)
 	if err == nil && own == nil {
@@ -219,15 +211,30 @@ func (p *pool) take(ctx context.Context, l *lease) (*connection, error) {
 	return own, nil
 }
 
+// takeToken waits for room in a channel. Where there is room at once, it does not look at ctx.
+func takeToken(ctx context.Context, tokens chan<- struct{}) error {
+	select {
+	case tokens <- struct{}{}:
+		return nil
+	default:
+	}
+	select {
+	case tokens <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-time.After(leaseWait):
+		return errNoReader
+	}
+}
+
 // grow opens a connection, unless one has come back by the caller's turn. A connection takes about a megabyte, and opening it takes longer than most
 // statements do. So a burst of clients shares a few, and does not get one each.
 func (p *pool) grow(ctx context.Context) (*connection, error) {
-	select {
-	case p.opening <- struct{}{}:
-		defer func() { <-p.opening }()
-	case <-ctx.Done():
-		return nil, context.Cause(ctx)
+	if err := takeToken(ctx, p.opening); err != nil {
+		return nil, err
 	}
+	defer func() { <-p.opening }()
 	p.mu.Lock()
 	own := p.takeIdleLocked()
 	p.mu.Unlock()

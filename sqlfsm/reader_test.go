@@ -434,3 +434,15 @@ func TestFavouredReaders(t *testing.T) {
 		m.readers.retire(errReplaced)
 	}
 }
+
+// The lease of a worker does not wait, but it may open a connection.
+func TestLeaseAtOnceOpensConnections(t *testing.T) {
+	m := newMachine(t)
+	for i := range 20 {
+		r, err := m.Lease(atOnce)
+		if err != nil {
+			t.Fatalf("lease %d: %v", i, err)
+		}
+		defer r.Release()
+	}
+}
