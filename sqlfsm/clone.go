@@ -2,33 +2,26 @@ package sqlfsm
 
 import (
 	"context"
-
-	"polyreme/raftlog"
-	"polyreme/sqlfsm/sqlite"
+	"errors"
 )
 
-// Clone leases another connection on the state of the reader. Several goroutines may clone a reader that nobody
-// else uses meanwhile.
+// Clone leases another connection on the state of the reader, which must not be parked. The state is no younger for that. Several goroutines may
+// clone a reader that nobody else uses meanwhile.
 func (r *Reader) Clone(ctx context.Context) (*Reader, error) {
-	return r.lease.share(ctx, r.Conn, r.Index)
-}
-
-// share leases a connection on the state that conn pins under the lease, and that has an index. The state is no younger for that.
-func (l *lease) share(ctx context.Context, conn *sqlite.Conn, index raftlog.Index) (*Reader, error) {
-	s := l.store
-	r, err := s.Lease(ctx)
+	snapshot, pinned := r.Conn.Snapshot()
+	if !pinned {
+		return nil, r.Err(errors.New("clone a reader: it pins no state"))
+	}
+	clone, err := r.lease.store.borrow(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s.readers.mu.Lock()
-	r.lease.began, err = l.began, l.cause // after a cause, the file may be another one
-	s.readers.mu.Unlock()
+	p := &r.lease.store.readers
+	p.mu.Lock()
+	clone.lease.began, err = r.lease.began, p.endedLocked(&r.lease)
+	p.mu.Unlock()
 	if err == nil {
-		err = s.checkpoint.do(func() error { return r.Conn.BeginReadAt(conn) }) // between two checkpoints
+		clone.Index, clone.Schema, err = r.Index, r.Schema, clone.Conn.BeginReadAt(snapshot)
 	}
-	if err == nil {
-		r.Index = index
-		_, r.Schema, err = s.version(r.Conn)
-	}
-	return r.unless(err)
+	return clone.unless(err)
 }

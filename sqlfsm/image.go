@@ -47,7 +47,7 @@ func (i *image) open() (raft.SnapshotMeta, error) {
 		return meta, err
 	}
 	i.conn = conn
-	pool.started(&i.lease, conn.Interrupt, nil)
+	pool.started(&i.lease, conn.Interrupt)
 	if err := conn.BeginRead(); err != nil {
 		return meta, err
 	}

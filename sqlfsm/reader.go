@@ -97,7 +97,7 @@ func (s *Store) borrow(ctx context.Context) (*Reader, error) {
 		return nil, err
 	}
 	r.own, r.Conn, r.Env = own, own.conn, own.env
-	s.readers.started(&r.lease, own.conn.Interrupt, own.conn)
+	s.readers.started(&r.lease, own.conn.Interrupt)
 	return r, nil
 }
 
@@ -137,7 +137,6 @@ func (r *Reader) Release() {
 // lease is the right to use a connection, and to pin a state with it.
 type lease struct {
 	store      *Store
-	conn       *sqlite.Conn // of a Reader, once it has started
 	began      time.Time
 	generation uint64
 	keeps      bool          // its transaction may stay for the next
@@ -278,14 +277,22 @@ func (p *pool) admit(ctx context.Context, l *lease, want bool) (*connection, err
 	}
 }
 
-// started makes a lease endable. One that was ended already is interrupted now. conn is nil unless the lease is a Reader's.
-func (p *pool) started(l *lease, end func(), conn *sqlite.Conn) {
+// started makes a lease endable. One that was ended already is interrupted now.
+func (p *pool) started(l *lease, end func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	l.end, l.conn = end, conn
+	l.end = end
 	if l.cause != nil {
 		end()
 	}
+}
+
+// endedLocked returns why a lease is over, or nil. While it lasts, the connections of the pool have its file.
+func (p *pool) endedLocked(l *lease) error {
+	if l.cause == nil && l.generation != p.generation {
+		return errReplaced
+	}
+	return l.cause
 }
 
 // finished ends a lease from inside.

@@ -4,8 +4,6 @@ import (
 	"context"
 	"runtime"
 	"time"
-
-	"polyreme/sqlfsm/sqlite"
 )
 
 // The workers of parallel queries are readers that take no turns (turns.go): their leader does that for them, and gives them
@@ -21,37 +19,20 @@ var atOnce = func() context.Context {
 	return ctx
 }()
 
-// Worker leases a connection on the state that a reader's connection has. It returns nil if none can be had at once, and for the
-// connection of a workspace, whose changes no other can see.
-func (s *Store) Worker(leader *sqlite.Conn) *Reader {
+// Worker is Clone for a worker of a parallel query. It returns nil if no connection can be had at once.
+func (r *Reader) Worker() *Reader {
+	s := r.lease.store
 	if s.Crowded() || !workers.take(int32(runtime.GOMAXPROCS(0))) {
 		return nil
 	}
-	r, err := s.Lease(atOnce)
+	worker, err := r.Clone(atOnce)
 	if err != nil {
 		workers.giveBack()
 		return nil
 	}
 	s.hired.Add(1)
-	r.own.cache.serve()
-	if !s.readers.follow(&r.lease, leader) || r.Conn.BeginReadAt(leader) != nil { // the second fails during a checkpoint
-		r.Release()
-		return nil
-	}
-	return r
-}
-
-// follow makes a lease as old as that of a reader's connection. It reports whether that reader has the same file.
-func (p *pool) follow(l *lease, leader *sqlite.Conn) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for other := range p.leases { // in any order: at most one has the connection
-		if other.conn == leader {
-			l.began = other.began
-			return other.cause == nil && other.generation == l.generation
-		}
-	}
-	return false
+	worker.own.cache.serve()
+	return worker
 }
 
 // quietTime is how long nobody else must have used a database before a query takes the processor that is left to the others.

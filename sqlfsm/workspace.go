@@ -73,7 +73,7 @@ func (w *Workspace) open(config WorkspaceConfig) (err error) {
 	}
 	w.view.overlay.OverflowTo(config.Space, config.PagesBytes)
 	w.Conn, w.Env = w.view.conn, w.view.env
-	s.readers.started(&w.lease, w.Conn.Interrupt, nil)
+	s.readers.started(&w.lease, w.Conn.Interrupt)
 	if err := s.config.Settings(w.Env, nil); err != nil {
 		return err
 	}

@@ -43,7 +43,7 @@ func (c *crew) Hire() *exec.Worker {
 	if c.alone {
 		return nil
 	}
-	reader := c.client.node.Store.Worker(c.leader.Conn)
+	reader := c.leader.Worker()
 	if reader == nil {
 		return nil
 	}

@@ -68,6 +68,7 @@ type Conn struct {
 	touched   []Access  // what the statement being prepared uses
 	schema    schema
 	trusted   bool // the authorizer is not asked
+	joining   bool // BeginReadAt is running, so the newest schema is not wanted
 	walPages  int  // frames in the WAL after the last commit here
 	overlay   *Overlay
 	walBuffer *walBuffer

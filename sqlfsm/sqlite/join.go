@@ -1,62 +1,80 @@
 package sqlite
 
 import (
-	"unsafe"
+	"math"
 
-	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
 )
 
-// BeginReadAt is BeginRead on the snapshot that another connection to the file has. That one must keep it, and not be
-// used by another goroutine, until the call returns. During a checkpoint the call fails as Busy.
-func (c *Conn) BeginReadAt(pin *Conn) error {
-	if err := c.BeginRead(); err != nil {
-		return err
-	}
-	if want := mainWAL(pin); mainWAL(c).Fhdr != want.Fhdr {
-		return c.join(want)
-	}
-	return nil
+// Snapshot is what a read transaction sees. Any connection to the file can join it, as long as its read lock is held without a gap. It does not
+// matter which connection holds that lock, nor for which snapshot.
+type Snapshot struct {
+	// Lock is one of the five read locks of the WAL. With lock 0 the snapshot is the database file alone, which no checkpoint can then change. Each
+	// other lock keeps the WAL from starting over, and checkpoints from passing its mark.
+	Lock int
+
+	header     lib.TWalIndexHdr
+	firstFrame uint32 // The earlier frames are in the database file.
+	cookie     int32
 }
 
-// joinMemory is what SQLite reads, in C memory, while a connection joins a snapshot.
-type joinMemory struct {
-	index   indexHead
-	regions [1]uintptr
-	schema  [len("main") + 1]byte
+// Snapshot returns that of the connection's read transaction. It reports false if there is none.
+func (c *Conn) Snapshot() (Snapshot, bool) {
+	wal := mainWAL(c)
+	if wal == nil || wal.FreadLock < 0 {
+		return Snapshot{}, false
+	}
+	return Snapshot{int(wal.FreadLock), wal.Fhdr, wal.FminFrame, c.schema.parsed().Fschema_cookie}, true
 }
 
-// join leaves the connection's transaction for one on the snapshot of pin. To SQLite a snapshot is a header
-// of the wal-index.
-func (c *Conn) join(pin *lib.TWal) error {
+// HasCached tells whether the pages in the connection's cache are those of a snapshot.
+func (c *Conn) HasCached(s Snapshot) bool {
+	wal := mainWAL(c)
+	return wal != nil && wal.Fhdr == s.header
+}
+
+// SchemaLead tells by how many changes the connection's parsed schema is newer than that of a snapshot. To go back, it has to parse all of it again.
+func (c *Conn) SchemaLead(s Snapshot) int { return int(c.schema.parsed().Fschema_cookie - s.cookie) }
+
+// BeginReadAt is BeginRead on a snapshot. It ends the connection's own transaction first.
+//
+// sqlite3_snapshot_open fails during a checkpoint, and after the WAL has started over. So the connection is instead shown a copy of the
+// wal-index's first block in which the snapshot is the newest, and its lock the only one in use.
+func (c *Conn) BeginReadAt(s Snapshot) error {
+	if wal := mainWAL(c); wal == nil || wal.FnWiData == 0 { // The first read maps the wal-index.
+		if _, err := c.schema.cookie(); err != nil {
+			return err
+		}
+	}
 	if err := c.Rollback(); err != nil {
 		return err
 	}
-	memory := libc.Xcalloc(c.tls, 1, libc.Tsize_t(unsafe.Sizeof(joinMemory{})))
-	defer libc.Xfree(c.tls, memory)
-	mem := at[joinMemory](memory)
-	mem.index = indexHead{headers: [2]lib.TWalIndexHdr{pin.Fhdr, pin.Fhdr}, checkpoint: lib.TWalCkptInfo{FnBackfill: pin.Fhdr.FmxFrame}}
-	mem.regions[0] = memory + unsafe.Offsetof(mem.index)
-	copy(mem.schema[:], "main")
-	if pin.FreadLock == 0 {
-		return c.joinFile(memory + unsafe.Offsetof(mem.regions))
+	wal := mainWAL(c)
+	shared, shown := *at[uintptr](wal.FapWiData), c.tls.Alloc(walIndexBlockBytes)
+	defer c.tls.Free(walIndexBlockBytes)
+	*at[[walIndexBlockBytes]byte](shown) = *at[[walIndexBlockBytes]byte](shared) // The writer changes only the entries of later frames.
+	*at[indexHead](shown) = s.indexHead()
+	if s.Lock == 0 && !c.HasCached(s) { // The block may be that of a later WAL, and would mislead refresh.
+		wal.Fhdr.FisInit = 0
 	}
-	if err := c.Begin(); err != nil {
-		return err
-	}
-	if rc := lib.Xsqlite3_snapshot_open(c.tls, c.db, memory+unsafe.Offsetof(mem.schema), mem.regions[0]); rc != lib.SQLITE_OK {
-		_ = c.Rollback()
-		return failCode(rc, "open snapshot")
-	}
-	return c.readSchema() // now: Overlay.reserve hides the wal-index, without which no page may be read
+	*at[uintptr](wal.FapWiData), c.joining = shown, true
+	defer func() { *at[uintptr](wal.FapWiData), c.joining = shared, false }()
+	return c.BeginRead()
 }
 
-// joinFile takes the snapshot of a pin that reads the database file alone: all of the WAL was in it.
-// The WAL may have begun anew since, of which SQLite's snapshots know nothing, but the pin's lock
-// keeps the file as it is. So the connection is shown the wal-index as the pin has found it.
-func (c *Conn) joinFile(index uintptr) error {
-	wal := mainWAL(c)
-	defer func(own uintptr) { wal.FapWiData = own }(wal.FapWiData)
-	wal.FapWiData = index
-	return c.BeginRead()
+// walIndexBlockBytes is the size of a block of the wal-index: its page numbers, and a hash table of the same size.
+const walIndexBlockBytes = 2 * 4 * walIndexBlock
+
+// indexHead returns a beginning of the wal-index that leads a new read transaction to the snapshot and its lock.
+func (s Snapshot) indexHead() indexHead {
+	head, last := indexHead{headers: [2]lib.TWalIndexHdr{s.header, s.header}}, s.header.FmxFrame
+	head.checkpoint.FnBackfill = last
+	if s.Lock != 0 {
+		head.checkpoint.FnBackfill = min(s.firstFrame, last) - 1
+		for lock := range head.checkpoint.FaReadMark {
+			head.checkpoint.FaReadMark[lock] = math.MaxUint32 // The mark is not in use.
+		}
+		head.checkpoint.FaReadMark[s.Lock] = last
+	}
+	return head
 }

@@ -167,14 +167,9 @@ func (o *Overlay) guard(wal *lib.TWal) {
 		f.methods.FxTruncate = funcPointer(refuseTruncate)
 		file.FpMethods = uintptr(unsafe.Pointer(f.methods))
 	}
-	// walRestartLog takes the read locks 1 to 4 together, nobody else does. Who opens a snapshot
-	// keeps checkpoints away for that time, and would fail during one. But the pin has the snapshot:
-	// no checkpoint goes beyond it.
+	// walRestartLog takes the read locks 1 to 4 together, nobody else does.
 	underlying := callable[func(*libc.TLS, uintptr, int32, int32, int32) int32](mem.dbMethods.FxShmLock)
 	shmLock := func(tls *libc.TLS, file uintptr, offset, n, flags int32) int32 {
-		if offset == lib.WAL_CKPT_LOCK && flags&lib.SQLITE_SHM_SHARED != 0 {
-			return lib.SQLITE_OK
-		}
 		if n == lib.WAL_NREADER-1 && flags&lib.SQLITE_SHM_LOCK != 0 {
 			return lib.SQLITE_BUSY
 		}
@@ -230,12 +225,12 @@ func (o *Overlay) beginRead() error {
 	if !o.pin.InSnapshot() {
 		return nil
 	}
-	want := mainWAL(o.pin)
-	if want == nil || o.wal().Fhdr == want.Fhdr {
+	want, pinned := o.pin.Snapshot()
+	if !pinned || c.HasCached(want) {
 		return nil
 	}
 	o.cookie = 0
-	return c.join(want)
+	return c.BeginReadAt(want)
 }
 
 // showIndex has the WAL take overlayMemory.index for the wal-index.

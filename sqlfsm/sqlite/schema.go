@@ -335,7 +335,7 @@ func (c *schema) parsed() *lib.TSchema {
 
 // followNewest is follow for a statement that begins outside of a transaction.
 func (c *schema) followNewest() {
-	if c.config.Schema == nil || c.current != nil || len(c.readings) > 0 || c.InTransaction() || len(c.undone) > 0 {
+	if c.config.Schema == nil || c.joining || c.current != nil || len(c.readings) > 0 || c.InTransaction() || len(c.undone) > 0 {
 		return
 	}
 	if newest := c.config.Schema.newest.Load(); newest != 0 {
