@@ -20,8 +20,8 @@
 //	weak lock                        its gate is closed by
 //	ACCESS SHARE                     ACCESS EXCLUSIVE
 //	ROW SHARE, ROW EXCLUSIVE         SHARE and all stronger modes
-//	FOR KEY SHARE, OptimisticRefer     FOR UPDATE of any row of the table
-//	FreshKey, OptimisticWrite          any other lock of a row or key of the relation
+//	FOR KEY SHARE, OptimisticRefer   FOR UPDATE of any row of the table
+//	FreshKey, OptimisticWrite        any other lock of a row or key of the relation
 //	Changed                          AwaitChange of any row of the table
 //	Landing                          SIRead
 //	Committing                       Replacing

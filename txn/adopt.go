@@ -45,9 +45,8 @@ func (k *keptSnapshot) adopting() *writebuffer.Buffer {
 }
 
 // schema returns the schema of the one state of the transaction.
-func (k *keptSnapshot) schema() (plans.Snapshot, error) {
-	cat, err := k.tx.catalogOf(k.tx.state)
-	return plans.Snapshot{Catalog: cat, Emptied: k.tx.state.emptied}, err
+func (k *keptSnapshot) schema() plans.Snapshot {
+	return plans.Snapshot{Catalog: k.tx.state.catalog, Emptied: k.tx.state.emptied}
 }
 
 // noteEmptied looks at the tables that the transaction has locked for the first time, with the locks after the first n. Of those
@@ -64,6 +63,9 @@ func (k *keptSnapshot) noteEmptied(ctx context.Context, n int) error {
 			slices.ContainsFunc(held[:n], func(earlier locks.Item) bool { return earlier.Key == it.Key }) {
 			continue
 		}
+		if err := t.state.Resume(ctx); err != nil {
+			return err
+		}
 		if refiled, err := rowlocks.Refiled(ctx, t.node.Store, t.state.Conn, table); err != nil {
 			return err
 		} else if refiled {
@@ -75,11 +77,7 @@ func (k *keptSnapshot) noteEmptied(ctx context.Context, n int) error {
 
 // plan has the plan of p fit the one state that the transaction sees.
 func (k *keptSnapshot) plan(ctx context.Context, p *Portal) error {
-	t := k.tx
-	s, err := k.schema()
-	if err != nil {
-		return err
-	}
+	t, s := k.tx, k.schema()
 	if !t.changesSchema() && p.Plan.Version <= s.Catalog.Version {
 		if err := t.Refresh(ctx, p, s.Catalog); err != nil {
 			return err
@@ -90,7 +88,8 @@ func (k *keptSnapshot) plan(ctx context.Context, p *Portal) error {
 	} else if !s.Allows(p.Plan) {
 		return errSchemaConflict()
 	}
-	if err = t.Refresh(ctx, p, s.Catalog); plans.MayBeStale(err) { // others have made it since, or it is no more what it was
+	err := t.Refresh(ctx, p, s.Catalog)
+	if plans.MayBeStale(err) { // others have made it since, or it is no more what it was
 		return errSchemaConflict()
 	}
 	return err
@@ -102,10 +101,10 @@ func (t *Transaction) committedUnder(cat *catalog.Catalog) *catalog.Catalog {
 }
 
 // adopt has the snapshot show some tables as a catalog defines them.
-func (k *keptSnapshot) adopt(cat *catalog.Catalog, tables []uint32) error {
-	s, err := k.schema()
-	if cat = k.tx.committedUnder(cat); err != nil || cat.Version <= s.Catalog.Version && s.Emptied == nil {
-		return err
+func (k *keptSnapshot) adopt(cat *catalog.Catalog, tables []uint32) (err error) {
+	s := k.schema()
+	if cat = k.tx.committedUnder(cat); cat.Version <= s.Catalog.Version && s.Emptied == nil {
+		return nil
 	}
 	for i := 0; err == nil && i < len(tables); i++ {
 		switch was, is := s.Catalog.RelationByOID(tables[i]), cat.RelationByOID(tables[i]); {

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 
-	"polyreme/locks"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
@@ -40,16 +39,23 @@ const (
 	ordinaryLocks                // It locks as a block does.
 )
 
+// guard is how one run of an attempt keeps others from its rows.
+type guard uint8
+
+const (
+	byLocks         guard = iota // The run locks as a block does.
+	byYieldingLocks              // Its locks are those of locks.Request.Yields.
+	byConditions                 // It is optimistic: it locks no rows.
+	blind                        // It is optimistic, has one plain INSERT, and takes no snapshot. Only apply tests its keys and parents.
+)
+
 // attempt runs and commits the held writes of a transaction. It is zero until the transaction ends.
 type attempt struct {
 	tx      *Transaction
 	writes  []heldWrite
 	results []raftlog.StatementResult
 	caution caution
-	// optimistic tells that this run locks no rows, and yields that its locks are those of locks.Request.Yields.
-	optimistic, yields bool
-	// blind tells that it is optimistic, has one plain INSERT, and leaves the keys and the parents to apply. It takes no snapshot.
-	blind bool
+	guard   guard
 	// validates tells that the writes have read rows which they leave unchanged, and that SERIALIZABLE has to check these.
 	validates bool
 	// drawn has the values of sequences, which each run gets again. placeholders stands in for them, or is nil.
@@ -100,6 +106,8 @@ func (t *Transaction) commitHeld(ctx context.Context) error {
 	}
 }
 
+func (a *attempt) isOptimistic() bool { return a.guard >= byConditions }
+
 // some tells whether the plan of one of the writes meets a condition.
 func (a *attempt) some(meets func(*plans.Plan) bool) bool {
 	return slices.ContainsFunc(a.writes, func(w heldWrite) bool { return meets(w.portal.Plan) })
@@ -112,7 +120,7 @@ func (a *attempt) run(ctx context.Context) error {
 		return err
 	}
 	run := a.runLocked
-	if a.optimistic {
+	if a.isOptimistic() {
 		run = a.runOptimistic
 	}
 	if err := run(ctx); err != nil {
@@ -153,12 +161,13 @@ func (a *attempt) chooseLocks(ctx context.Context) error {
 	if err := t.commit.lockTables(ctx, tables); err != nil { // A later wait would let the rows go stale.
 		return err
 	}
-	a.yields = a.some(func(p *plans.Plan) bool {
+	contested := a.some(func(p *plans.Plan) bool {
 		_, free := t.weakLocks.Try(p.OptimisticLocks)
 		return !free
 	})
-	a.optimistic = !a.yields
-	if a.yields {
+	a.guard = byConditions
+	if contested {
+		a.guard = byYieldingLocks
 		t.weakLocks.Release(0)
 		t.locks.Cut(a.before.locks)
 	}
@@ -215,7 +224,7 @@ func (a *attempt) takeState(ctx context.Context) (err error) {
 		err = t.reach(ctx, raftlog.Interest{})
 	} else if a.some(func(p *plans.Plan) bool { return p.Target != 0 && !p.InsertsValues() }) {
 		err = t.reachIndex(ctx, t.index)
-	} else if p := a.writes[0].portal.Plan; len(a.writes) == 1 && !isChildAndParent(p) {
+	} else if p := a.writes[0].portal.Plan; len(a.writes) == 1 && !p.ChildAndParent {
 		return a.takeNoState(ctx, p)
 	}
 	if err != nil {
@@ -233,13 +242,6 @@ func (a *attempt) takeState(ctx context.Context) (err error) {
 	return nil
 }
 
-// isChildAndParent tells whether the table of a write is at both ends of foreign keys. Apply only counts violations, so a new row that is the parent of an
-// old orphan would make up for the parent that it lacks itself.
-func isChildAndParent(p *plans.Plan) bool {
-	refers := func(it locks.Item) bool { return it.Mode == locks.OptimisticRefer }
-	return len(p.Catalog.ReferencingForeignKeys(p.Target)) > 0 && (p.Temporary || slices.ContainsFunc(p.OptimisticLocks, refers))
-}
-
 // takeNoState makes the attempt blind. It gets a connection for its functions, but pins no snapshot, which would cost more than the INSERT itself.
 func (a *attempt) takeNoState(ctx context.Context, p *plans.Plan) error {
 	t := a.tx
@@ -249,8 +251,7 @@ func (a *attempt) takeNoState(ctx context.Context, p *plans.Plan) error {
 	}
 	t.dropState()
 	reader.Index, reader.Schema = t.node.Store.AppliedIndex(), raftlog.SchemaVersion(p.Version)
-	t.state, a.blind = t.stateOf(reader), true
-	t.state.catalog = p.Catalog.Replicated()
+	t.state, a.guard = t.stateOf(reader, p.Catalog.Replicated()), blind
 	return nil
 }
 
@@ -267,7 +268,7 @@ func (a *attempt) leavesRows() bool {
 // confirmState returns errRefused unless the writes would do the same on the newest state.
 func (a *attempt) confirmState(ctx context.Context) error {
 	t, store := a.tx, a.tx.node.Store
-	if a.blind || a.placeholders != nil {
+	if a.guard == blind || a.placeholders != nil {
 		return errRefused
 	}
 	state := t.state.Index
@@ -285,7 +286,7 @@ func (a *attempt) confirmState(ctx context.Context) error {
 
 // complete adds to the entry of an optimistic attempt what nobody has asked about: the versions of all that the plans rely on.
 func (a *attempt) complete(e *raftlog.Entry) {
-	if !a.optimistic {
+	if !a.isOptimistic() {
 		return
 	}
 	for _, w := range a.writes {
@@ -324,7 +325,7 @@ func (a *attempt) conclude(result *raftlog.Result) error {
 
 // needLocks ends an optimistic attempt before something that relies on ordinary locks, or that may wait for others.
 func (a *attempt) needLocks() error {
-	if !a.optimistic {
+	if !a.isOptimistic() {
 		return nil
 	}
 	a.caution = ordinaryLocks
@@ -347,7 +348,7 @@ func (a *attempt) undo(ctx context.Context, lost bool) (err error) {
 		t.drawn.values, t.drawn.last = maps.Clone(a.before.current), a.before.last
 	}
 	a.caution, a.drawn = min(a.caution+1, ordinaryLocks), a.drawn.Again()
-	a.optimistic, a.blind, a.yields, a.placeholders, a.results = false, false, false, nil, nil
+	a.guard, a.placeholders, a.results = byLocks, nil, nil
 	if lost || offered { // Its heirs wait for the end of all its locks.
 		t.unlock(0)
 		for i := 0; err == nil && i < len(a.writes); i++ {

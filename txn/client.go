@@ -217,7 +217,7 @@ func (c *Client) Idle() {
 		c.unlock(0)
 		c.Use(c.base, c.base)
 	} else {
-		c.tx.dropState()
+		c.tx.rest()
 	}
 }
 

@@ -103,7 +103,7 @@ func (cm *committer) logChanges(ctx context.Context) error {
 			result, err = cm.send(ctx)
 		}
 		switch {
-		case err == nil && t.attempt.optimistic:
+		case err == nil && t.attempt.isOptimistic():
 			return t.attempt.conclude(&result)
 		case err != nil, result.Status == raftlog.Applied:
 			return err
@@ -150,7 +150,7 @@ func (cm *committer) beforeEntry(ctx context.Context) error {
 	if err := (&largeCommit{tx: t}).run(ctx); err != nil {
 		return err
 	}
-	if t.attempt.optimistic { // It has taken these locks first.
+	if t.attempt.isOptimistic() { // It has taken these locks first.
 		return nil
 	}
 	return cm.lockTables(ctx, t.changes.Written())
@@ -185,7 +185,7 @@ func (t *Transaction) followNewest(ctx context.Context) error {
 // without a lock is a violation like any other.
 func (cm *committer) explainConflict(ctx context.Context, result *raftlog.Result) error {
 	t := cm.tx
-	if t.attempt.yields { // Its statements run again.
+	if t.attempt.guard == byYieldingLocks { // Its statements run again.
 		return cm.refusal(result)
 	}
 	err := t.followNewest(ctx)

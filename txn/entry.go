@@ -81,7 +81,7 @@ func (cm *committer) proposeUnderLocks(ctx context.Context) (result raftlog.Resu
 			return result, err
 		}
 		t.node.Locks.Rejoin(ctx)
-		if t.attempt.optimistic { // A block may have got its rows meanwhile.
+		if t.attempt.isOptimistic() { // A block may have got its rows meanwhile.
 			return result, errRefused
 		}
 	}

@@ -94,6 +94,9 @@ func (t *Transaction) export(ctx context.Context) (*export, error) {
 	var pin func(context.Context) (*sqlfsm.Reader, error)
 	switch {
 	case t.hasSnapshot():
+		if err := t.state.Resume(ctx); err != nil {
+			return nil, err
+		}
 		index, pin = t.state.Index, t.state.Clone
 	default:
 		if err := t.freshen(ctx); err != nil {
@@ -163,7 +166,8 @@ func (t *Transaction) ImportSnapshot(ctx context.Context, name string) (found bo
 	}
 	reader, err := e.pin.Clone(ctx)
 	if err == nil {
-		t.state, t.reads.shown = t.stateOf(reader), true
+		t.reads.shown = true
+		t.state, err = t.loadState(reader)
 	}
 	return true, err
 }

@@ -470,11 +470,7 @@ func (t *Transaction) expectRows(ctx context.Context, p *plans.Plan, rows []lock
 		}
 		defer s.release()
 	}
-	cat, err := t.catalogOf(s)
-	if err != nil {
-		return err
-	}
-	checks, tables := rowlocks.Checks(p, cat, rows)
+	checks, tables := rowlocks.Checks(p, s.catalog, rows)
 	for i := 0; err == nil && i < len(checks); i++ {
 		x := changeset.Expectation{Operation: checks[i], Plan: p, Settings: t.settings, Tables: tables[i:][:1]}
 		if x.Expect, _, err = t.digest(ctx, s, &x); err == nil {
@@ -488,8 +484,8 @@ func (t *Transaction) expectRows(ctx context.Context, p *plans.Plan, rows []lock
 func (t *Transaction) digest(ctx context.Context, s *state, x *changeset.Expectation) (digest []byte, work int64, err error) {
 	defer func(now *settings.State) { t.settings = now }(t.settings)
 	t.settings = x.Settings
-	t.equipReader(s.Env, x.Plan.Catalog)
 	err = t.watching(ctx, s, func() (err error) {
+		t.equipReader(s.Env, x.Plan.Catalog)
 		digest, work, err = s.Digest(&x.Operation)
 		return err
 	})

@@ -107,7 +107,7 @@ func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.It
 		err = p.Plan.NameTaken(err)
 	}
 	if err == nil && first && c.tx.hasSnapshot() && !c.tx.changesSchema() {
-		return c.tx.kept.dropIfUnfit(p.Plan)
+		c.tx.kept.dropIfUnfit(p.Plan)
 	}
 	return err
 }
@@ -189,7 +189,7 @@ type lockedTable struct {
 // lockRows takes the locks of rows and keys, and has later statements see what the last holders committed. At REPEATABLE READ it fails
 // if others have updated or replaced one of the rows since the snapshot, even with equal values.
 func (t *Transaction) lockRows(ctx context.Context, r locks.Request) (locks.Grant, error) {
-	r.Patience, r.Yields = t.settings.CommitTimeout, t.attempt.yields
+	r.Patience, r.Yields = t.settings.CommitTimeout, t.attempt.guard == byYieldingLocks
 	g, err := t.kept.request(ctx, r)
 	if g.Inherited == nil { // An heir has the row without waiting for that state.
 		t.index = max(t.index, t.lastHeld(g))

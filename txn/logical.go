@@ -89,7 +89,9 @@ func (c *Client) CurrentSnapshot() (none types.Value, err error) {
 	case q != nil && q.Conn.InSnapshot():
 		s, err = sqlfsm.SnapshotOf(q.Conn)
 	case c.tx.hasSnapshot():
-		s, err = sqlfsm.SnapshotOf(c.tx.state.Conn)
+		if err = c.tx.state.Resume(c.Running()); err == nil {
+			s, err = sqlfsm.SnapshotOf(c.tx.state.Conn)
+		}
 	default: // The query reads no table.
 		s, err = c.newestSnapshot(c.Running())
 	}

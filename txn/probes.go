@@ -52,7 +52,7 @@ func (c *Client) Threshold(bytes int64) int64 {
 
 // inspected runs a commit under the node's inspection, if there is one.
 func (cm *committer) inspected(ctx context.Context, send func(context.Context) error) error {
-	if cm.tx.node.Probes.Inspect == nil || !cm.tx.hasRun || cm.isPrepared() || cm.tx.attempt.blind || cm.tx.attempt.placeholders != nil {
+	if cm.tx.node.Probes.Inspect == nil || !cm.tx.hasRun || cm.isPrepared() || cm.tx.attempt.guard == blind || cm.tx.attempt.placeholders != nil {
 		return send(ctx)
 	}
 	if err := cm.inspect(ctx); err != nil {
@@ -83,7 +83,7 @@ func (cm *committer) inspect(ctx context.Context) error {
 	} else if !t.changesSchema() && !t.oneSnapshot() {
 		cat = t.state.catalog
 	}
-	s, err := t.kept.schema()
+	s := t.kept.schema()
 	tables := slices.DeleteFunc(cm.writable(cat), func(r *catalog.Relation) bool { // The transaction cannot read such a table.
 		return !t.changes.Table(r).Created() && !s.Shows(t.committedUnder(cat), r.OID)
 	})

@@ -81,6 +81,9 @@ func (t *Transaction) readNewestRows(ctx context.Context, cat *catalog.Catalog, 
 
 // watching has the end of ctx interrupt some work on a state.
 func (t *Transaction) watching(ctx context.Context, s *state, work func() error) error {
+	if err := s.Resume(ctx); err != nil {
+		return err
+	}
 	_, resume := t.watcher.Pause()
 	defer resume()
 	t.watcher.Begin(ctx, s.Conn)
@@ -94,6 +97,10 @@ func (t *Transaction) watching(ctx context.Context, s *state, work func() error)
 
 // query starts that of p on a view, which it takes over.
 func (t *Transaction) query(ctx context.Context, p *Portal, v view, host exec.Host) (*resultset.Query, error) {
+	if err := v.state.Resume(ctx); err != nil {
+		v.release()
+		return nil, err
+	}
 	t.equip(v.state, p.Plan.Catalog)
 	planned, err := t.planned(ctx, p, v.Source)
 	own := v
@@ -106,7 +113,7 @@ func (t *Transaction) query(ctx context.Context, p *Portal, v view, host exec.Ho
 		v.release()
 		return nil, err
 	}
-	if p.Plan.LocksRows() && !p.rerun && !t.attempt.optimistic {
+	if p.Plan.LocksRows() && !p.rerun && !t.attempt.isOptimistic() {
 		host.Locker = &locker{tx: t, portal: p, view: v, writes: t.writes}
 	}
 	rows := t.start(ctx, p, planned, own.Source, host)

@@ -164,8 +164,8 @@ func (rs *readSet) expectRow(ctx context.Context, p *Portal) (checked bool, err 
 
 // isStoredAsPlanned tells whether the state of the transaction has a table with the definition that a plan knows.
 func (rs *readSet) isStoredAsPlanned(p *plans.Plan, table uint32) bool {
-	stored, err := rs.tx.catalogOf(rs.tx.state)
-	return err == nil && stored.RelationByOID(table) != nil && stored.VersionOf(table) == p.Catalog.VersionOf(table)
+	stored := rs.tx.state.catalog
+	return stored.RelationByOID(table) != nil && stored.VersionOf(table) == p.Catalog.VersionOf(table)
 }
 
 // witness has the digest of all that has decided about a query of a SERIALIZABLE transaction.

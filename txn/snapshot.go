@@ -39,14 +39,11 @@ func (c *Client) lockBehindSnapshot(ctx context.Context, p *plans.Plan, items []
 }
 
 // dropIfUnfit gives up a snapshot that nothing has been read of, if the plan that has come of the wait for its locks cannot run on it.
-func (k *keptSnapshot) dropIfUnfit(p *plans.Plan) error {
-	t := k.tx
-	s, err := k.schema()
-	if err == nil && !s.Serves(p, t.committedUnder(p.Catalog)) {
+func (k *keptSnapshot) dropIfUnfit(p *plans.Plan) {
+	if t := k.tx; !k.schema().Serves(p, t.committedUnder(p.Catalog)) {
 		t.state.release()
 		t.state, t.hasRun = nil, false
 	}
-	return err
 }
 
 // Reserve is the part of PREPARE in a transaction: it locks the tables that the statement names, and takes the snapshot.
@@ -118,14 +115,13 @@ func (k *keptSnapshot) lacksRow(it locks.Item) bool {
 }
 
 // changedRows returns those of some locks whose rows others have changed since the one state of the transaction.
-func (k *keptSnapshot) changedRows(ctx context.Context, items []locks.Item) (_ []locks.Item, err error) {
+func (k *keptSnapshot) changedRows(ctx context.Context, items []locks.Item) ([]locks.Item, error) {
 	t := k.tx
 	if !t.hasSnapshot() {
 		return nil, nil
 	}
-	cat, err := t.catalogOf(t.state)
-	if err != nil {
+	if err := t.state.Resume(ctx); err != nil {
 		return nil, err
 	}
-	return rowlocks.Differing(ctx, t.node.Store, t.state.Reader, cat, slices.DeleteFunc(slices.Clone(items), k.lacksRow))
+	return rowlocks.Differing(ctx, t.node.Store, t.state.Reader, t.state.catalog, slices.DeleteFunc(slices.Clone(items), k.lacksRow))
 }

@@ -16,15 +16,14 @@ import (
 // At READ COMMITTED each statement has a snapshot of its own, as in PostgreSQL, and a transaction that waits for its client has none. The
 // statements of a function share one for as long as no table that they touch has changed in what was acknowledged before: the leader tells how
 // far that goes. A write by key waits only for changes of the schema and of privileges, since the locks of its rows tell the rest (bykey.go).
-// At the other levels the first snapshot stays (adopt.go).
+// At the other levels the first snapshot stays (adopt.go). It is parked between statements, so whatever reads it has to resume it first.
 //
 // The changes of the transaction are in no snapshot, so taking a newer one costs the same however many they are.
 
 // state is a snapshot of the database. The transaction and its open queries share it.
 type state struct {
 	*sqlfsm.Reader
-	users int
-	// catalog is that of the snapshot, or nil before it is needed.
+	users   int
 	catalog *catalog.Catalog
 	adoption
 }
@@ -41,23 +40,20 @@ func (s *state) release() {
 	}
 }
 
-// catalogOf returns the catalog of a state.
-func (t *Transaction) catalogOf(s *state) (_ *catalog.Catalog, err error) {
-	if s.catalog == nil {
-		s.catalog, err = t.node.Catalogs.At(s.Conn, s.Schema)
-	}
-	return s.catalog, s.Err(err)
-}
-
 // newestState returns the newest state of this node, which the caller has to release. The changes of the transaction fit its schema.
 func (t *Transaction) newestState(ctx context.Context) (*state, error) {
 	reader, err := t.node.Store.Reader(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s := t.stateOf(reader)
-	cat, err := t.catalogOf(s)
-	if err == nil {
+	return t.loadState(reader)
+}
+
+// loadState takes over a reader, and returns its state.
+func (t *Transaction) loadState(reader *sqlfsm.Reader) (*state, error) {
+	cat, err := t.node.Catalogs.At(reader.Conn, reader.Schema)
+	s := t.stateOf(reader, cat)
+	if err = reader.Err(err); err == nil {
 		err = t.followCatalog(cat)
 	}
 	if err != nil {
@@ -67,21 +63,21 @@ func (t *Transaction) newestState(ctx context.Context) (*state, error) {
 	return s, nil
 }
 
-func (t *Transaction) stateOf(reader *sqlfsm.Reader) *state {
+func (t *Transaction) stateOf(reader *sqlfsm.Reader, cat *catalog.Catalog) *state {
 	if !t.hasRun {
 		t.standing, _ = t.locks.Standing()
 		t.hasRun, t.firstState = true, reader.Index
 	}
-	return &state{Reader: reader, users: 1}
+	return &state{Reader: reader, users: 1, catalog: cat}
 }
 
 // hasSnapshot tells whether the transaction keeps one state, and has taken it. There may be no transaction.
 func (t *Transaction) hasSnapshot() bool { return t != nil && t.state != nil && t.oneSnapshot() }
 
-// ensureState gives the transaction a state, unless it has one.
+// ensureState gives the transaction a state, unless it has one, and a connection on that state.
 func (t *Transaction) ensureState(ctx context.Context) (err error) {
 	if t.state != nil {
-		return nil
+		return t.state.Resume(ctx)
 	}
 	if !t.hasRun {
 		if err := t.reachIndex(ctx, t.index); err != nil {
@@ -97,6 +93,13 @@ func (t *Transaction) dropState() {
 	if !t.oneSnapshot() {
 		t.state.release()
 		t.state = nil
+	}
+}
+
+// rest gives up the connection while the transaction waits for its client, unless a query is open on it.
+func (t *Transaction) rest() {
+	if t.dropState(); t.state != nil && t.state.users == 1 {
+		t.state.Park()
 	}
 }
 

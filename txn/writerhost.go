@@ -39,7 +39,7 @@ func (t *Transaction) newWriterHost(p *Portal) *writerHost {
 // prepare gives the transaction a state, and the portal a plan for that state.
 func (h *writerHost) prepare(ctx context.Context) error {
 	t := h.tx
-	if err := t.ensureState(ctx); err != nil || h.portal == nil || !h.portal.Plan.Direct || t.attempt.optimistic {
+	if err := t.ensureState(ctx); err != nil || h.portal == nil || !h.portal.Plan.Direct || t.attempt.isOptimistic() {
 		return err
 	}
 	if err := t.freshPlan(ctx, h.portal); err != nil {
@@ -68,7 +68,7 @@ func (h *writerHost) Read(ctx context.Context, tables []uint32, read func(tablew
 	if s.Catalog, err = t.Catalog(ctx); err != nil {
 		return err
 	}
-	if t.attempt.blind && h.portal != nil {
+	if t.attempt.guard == blind && h.portal != nil {
 		return read(s)
 	}
 	if t.oneSnapshot() && (outdated || s.Catalog.Version != uint64(t.state.Schema)) { // An older schema may lack an index.
@@ -91,7 +91,7 @@ func (h *writerHost) Read(ctx context.Context, tables []uint32, read func(tablew
 
 // Outdated implements tablewriter.Host.
 func (h *writerHost) Outdated(ctx context.Context, tables []uint32) (bool, error) {
-	if h.needed <= h.read || len(tables) == 0 || h.tx.attempt.optimistic {
+	if h.needed <= h.read || len(tables) == 0 || h.tx.attempt.isOptimistic() {
 		return false, nil
 	}
 	err := h.tx.reachIndex(ctx, h.needed)
@@ -100,7 +100,7 @@ func (h *writerHost) Outdated(ctx context.Context, tables []uint32) (bool, error
 
 // CatchUp implements tablewriter.Host.
 func (h *writerHost) CatchUp(ctx context.Context) error {
-	if h.tx.attempt.optimistic { // It keeps its state, and asks about that state in the end.
+	if h.tx.attempt.isOptimistic() { // It keeps its state, and asks about that state in the end.
 		return nil
 	}
 	index, err := h.tx.acknowledgedIndex(ctx)
@@ -158,7 +158,7 @@ func (h *writerHost) Evict(ctx context.Context, rows []locks.Item) error {
 
 // Shares implements tablewriter.Host.
 func (h *writerHost) Shares(table *catalog.Relation) bool {
-	return !h.tx.attempt.optimistic && plans.Lockable(table) && !h.tx.private(table.OID)
+	return !h.tx.attempt.isOptimistic() && plans.Lockable(table) && !h.tx.private(table.OID)
 }
 
 // Provisional implements tablewriter.Host.

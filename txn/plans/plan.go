@@ -37,6 +37,9 @@ type Plan struct {
 	// TableLocks are taken before the statement runs, OptimisticLocks in the place of those of its rows.
 	TableLocks, OptimisticLocks []locks.Item
 	descendants                 map[uint32]descendantLocks
+	// ChildAndParent tells that the table of a write which may be optimistic is at both ends of foreign keys. Apply only counts violations, so a new
+	// row that is the parent of an old orphan would make up for the parent that it lacks itself.
+	ChildAndParent bool
 
 	Kin
 
@@ -116,6 +119,7 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 			p.parts = append(p.parts, planned)
 			if st.Reruns {
 				p.OptimisticLocks = append(p.OptimisticLocks, optimisticLocks(part, cat)...)
+				p.ChildAndParent = p.ChildAndParent || (st.Temporary || len(part.Parents) > 0) && len(cat.ReferencingForeignKeys(st.Target)) > 0
 			}
 		}
 	}
