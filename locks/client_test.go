@@ -182,7 +182,7 @@ func TestFastPath(t *testing.T) {
 }
 
 // TestGatesOpenApart: a gate that opens asks for a newer state only of those who pass it afterwards. A long transaction would
-// otherwise be rebased whenever any gate of its database opens.
+// otherwise wait for such a state whenever any gate of its database opens.
 func TestGatesOpenApart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, _, b, c := newWorld(t)

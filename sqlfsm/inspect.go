@@ -1,7 +1,10 @@
 package sqlfsm
 
 import (
+	"strconv"
+
 	"polyreme/pgsql/exec/storage"
+	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
@@ -78,4 +81,30 @@ func (r *Reader) ImageColumns(table string) (columns []string, tied []bool, err 
 		layout.Columns[layout.RowID] = storage.RowID
 	}
 	return layout.Columns, tied, nil
+}
+
+// Row returns the values of a stored row by column, or nil if it is not there.
+func (r *Reader) Row(table string, rowid int64) (map[string]types.Value, error) {
+	stmt, err := r.Conn.Prepare("SELECT * FROM " + table + " WHERE rowid = ?1")
+	if err != nil {
+		return nil, r.Err(err)
+	}
+	defer stmt.Release()
+	if err := stmt.BindAll([]types.Value{types.IntValue(rowid)}); err != nil {
+		return nil, r.Err(err)
+	}
+	if found, err := stmt.Step(); !found {
+		return nil, r.Err(err)
+	}
+	row := map[string]types.Value{}
+	for i := range stmt.ColumnCount() {
+		row[stmt.ColumnName(i)] = stmt.Column(i).Clone()
+	}
+	return row, nil
+}
+
+// Filenode returns pg_class.relfilenode of an ordinary table, or 0 if there is no such table.
+func (r *Reader) Filenode(table uint32) (int64, error) {
+	filenode, err := r.Conn.QueryInt64("SELECT relfilenode FROM pg_class WHERE relkind = 'r' AND oid = " + strconv.FormatUint(uint64(table), 10))
+	return filenode, r.Err(err)
 }

@@ -66,7 +66,7 @@ func (k *keptSnapshot) noteEmptied(ctx context.Context, n int) error {
 		if err := t.state.Resume(ctx); err != nil {
 			return err
 		}
-		if refiled, err := rowlocks.Refiled(ctx, t.node.Store, t.state.Conn, table); err != nil {
+		if refiled, err := rowlocks.Refiled(ctx, t.node.Store, t.state.Reader, table); err != nil {
 			return err
 		} else if refiled {
 			t.state.emptied = append(t.state.emptied, table)

@@ -170,7 +170,7 @@ func (cm *committer) allSettings(state *settings.State) []raftlog.Setting {
 func (cm *committer) lockConditions() (conditions []raftlog.Condition) {
 	t := cm.tx
 	for _, it := range t.locks.Items() {
-		if it.BarsWriters() && cm.ending == nil {
+		if it.BarsWriters() && !cm.isPrepared() {
 			conditions = append(conditions, raftlog.Condition{Relation: it.Key.Relation, Index: t.lockedAt[it.Key.Relation].index})
 		}
 	}

@@ -210,7 +210,7 @@ func (c *Client) readOnce(ctx context.Context, p *Portal, way way) error {
 	if err != nil {
 		return err
 	}
-	cat, err := c.node.Catalogs.At(reader.Conn, reader.Schema)
+	cat, err := c.node.Catalogs.At(reader)
 	if err == nil {
 		err = c.Refresh(ctx, p, cat)
 	}

@@ -51,7 +51,7 @@ func (t *Transaction) newestState(ctx context.Context) (*state, error) {
 
 // loadState takes over a reader, and returns its state.
 func (t *Transaction) loadState(reader *sqlfsm.Reader) (*state, error) {
-	cat, err := t.node.Catalogs.At(reader.Conn, reader.Schema)
+	cat, err := t.node.Catalogs.At(reader)
 	s := t.stateOf(reader, cat)
 	if err = reader.Err(err); err == nil {
 		err = t.followCatalog(cat)

@@ -9,12 +9,14 @@ import (
 
 // A transaction keeps its changes in a write buffer and nowhere else.
 func TestTransactionsHaveOneStore(t *testing.T) {
-	withoutSQLite := []string{"txn", "txn/writebuffer", "txn/tablewriter", "txn/changeset", "txn/catalogrows", "txn/local", "txn/placeholder", "txn/deferred"}
+	// bulk sends records in SQLite's encoding, and resultset opens the cursors of a snapshot.
+	withSQLite := []string{"txn/bulk", "txn/resultset"}
 	for _, f := range load(t) {
-		if top, _, _ := strings.Cut(f.room, "/"); !f.inProduct() || top != "txn" && top != "session" {
+		top, _, _ := strings.Cut(f.room, "/")
+		if !f.inProduct() || top != "txn" && top != "session" {
 			continue
 		}
-		if slices.Contains(withoutSQLite, f.room) && slices.Contains(f.imports(), "sqlfsm/sqlite") {
+		if top == "txn" && !slices.Contains(withSQLite, f.room) && slices.Contains(f.imports(), "sqlfsm/sqlite") {
 			t.Errorf("%s imports sqlfsm/sqlite", f.path)
 		}
 		for n := range ast.Preorder(f.ast) {

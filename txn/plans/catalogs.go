@@ -7,10 +7,8 @@ import (
 	"sync/atomic"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/replay"
-	"polyreme/sqlfsm/sqlite"
 )
 
 // Catalogs knows the schema of a node's database at each version that is in use.
@@ -62,7 +60,7 @@ func (m *Catalogs) load(ctx context.Context) (*catalog.Catalog, error) {
 		return nil, err
 	}
 	defer reader.Release()
-	c, err := m.At(reader.Conn, reader.Schema)
+	c, err := m.At(reader)
 	if err != nil {
 		return nil, fmt.Errorf("load catalog: %w", err)
 	}
@@ -70,17 +68,18 @@ func (m *Catalogs) load(ctx context.Context) (*catalog.Catalog, error) {
 	return c, nil
 }
 
-// At returns the catalog that conn sees, whose schema has the version. Those that
+// At returns the catalog of a state. Those that
 // were asked for lately are known, and others are read as far as they differ.
-func (m *Catalogs) At(conn *sqlite.Conn, version raftlog.SchemaVersion) (*catalog.Catalog, error) {
-	if c := m.newest.Load(); c != nil && c.Version == uint64(version) {
+func (m *Catalogs) At(state *sqlfsm.Reader) (*catalog.Catalog, error) {
+	version := uint64(state.Schema)
+	if c := m.newest.Load(); c != nil && c.Version == version {
 		return c, nil
 	}
-	base := m.recent.upTo(uint64(version))
-	if base != nil && base.Version == uint64(version) {
+	base := m.recent.upTo(version)
+	if base != nil && base.Version == version {
 		return base, nil
 	}
-	c, err := replay.LoadCatalog(conn, base)
+	c, err := replay.LoadCatalog(state.Conn, base)
 	if err == nil {
 		m.recent.add(c)
 	}

@@ -8,10 +8,9 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
-	"polyreme/sqlfsm/sqlite"
 )
 
-// What others have done to rows since the one state of a transaction
+// What others have done to rows and tables since the one state of a transaction
 
 // Differing returns those of some locks whose rows a state with a catalog has, and the newest has otherwise or not at all.
 func Differing(ctx context.Context, store *sqlfsm.Store, s *sqlfsm.Reader, cat *catalog.Catalog, items []locks.Item) (differ []locks.Item, err error) {
@@ -26,8 +25,8 @@ func Differing(ctx context.Context, store *sqlfsm.Store, s *sqlfsm.Reader, cat *
 			continue
 		}
 		var rows [2]map[string]types.Value
-		for i, conn := range [...]*sqlite.Conn{s.Conn, newest.Conn} {
-			if rows[i], err = storedRow(conn, r.Physical, it.Key.Row); err != nil {
+		for i, state := range [...]*sqlfsm.Reader{s, newest} {
+			if rows[i], err = state.Row(r.Physical, it.Key.Row); err != nil {
 				return nil, err
 			}
 		}
@@ -50,26 +49,6 @@ func staysSame(r *catalog.Relation, was, is map[string]types.Value) bool {
 	}
 	version, has := was[catalog.VersionColumn]
 	return !has || version.Identical(is[catalog.VersionColumn])
-}
-
-// storedRow returns the values of a row in one state by column, nil if it is not there.
-func storedRow(conn *sqlite.Conn, table string, rowid int64) (map[string]types.Value, error) {
-	stmt, err := conn.Prepare("SELECT * FROM " + table + " WHERE rowid = ?1")
-	if err != nil {
-		return nil, err
-	}
-	defer stmt.Release()
-	if err := stmt.BindAll([]types.Value{types.IntValue(rowid)}); err != nil {
-		return nil, err
-	}
-	if found, err := stmt.Step(); !found {
-		return nil, err
-	}
-	row := map[string]types.Value{}
-	for i := range stmt.ColumnCount() {
-		row[stmt.ColumnName(i)] = stmt.Column(i).Clone()
-	}
-	return row, nil
 }
 
 // Since tells what others are known to have done after a state to the rows that some locks keep from changing: whether they have
@@ -98,11 +77,27 @@ func Since(store *sqlfsm.Store, index raftlog.Index, items []locks.Item, forUpda
 }
 
 // Deleted tells whether the newest state is known to lack a row.
-func Deleted(ctx context.Context, store *sqlfsm.Store, row locks.Key) (deleted bool) {
-	err := store.Read(ctx, func(conn *sqlite.Conn) error {
-		found, err := storedRow(conn, catalog.TablePhysical(row.Relation), row.Row)
-		deleted = found == nil
-		return err
-	})
-	return deleted && err == nil
+func Deleted(ctx context.Context, store *sqlfsm.Store, row locks.Key) bool {
+	newest, err := store.Reader(ctx)
+	if err != nil {
+		return false
+	}
+	defer newest.Release()
+	found, err := newest.Row(catalog.TablePhysical(row.Relation), row.Row)
+	return found == nil && err == nil
+}
+
+// Refiled tells whether a table was truncated or rewritten since a state.
+func Refiled(ctx context.Context, store *sqlfsm.Store, since *sqlfsm.Reader, table uint32) (bool, error) {
+	was, err := since.Filenode(table)
+	if err != nil || was == 0 {
+		return false, err
+	}
+	newest, err := store.Reader(ctx)
+	if err != nil {
+		return false, err
+	}
+	defer newest.Release()
+	is, err := newest.Filenode(table)
+	return is != 0 && (is-was)%catalog.FilenodeStep != 0, err
 }

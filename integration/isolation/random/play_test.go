@@ -29,7 +29,7 @@ type player struct {
 	rows      []string     // the answers to theme.contents at the end
 }
 
-// A short block is mostly rebased. After lengthen it reads views, renews rows and imports them, which must give the same answers.
+// A block must give the same answers after lengthen has filled its write buffer.
 const (
 	ballast = `CREATE TABLE public.ballast (n int); CREATE TABLE public.parent (id int PRIMARY KEY, n int); INSERT INTO public.parent VALUES (1, 0);
 		CREATE TABLE public.child (id int REFERENCES public.parent)`
