@@ -12,7 +12,7 @@ import (
 // some connection holds its read lock, and a WAL has just five of these. So the first reader that is parked with a lock leaves its connection behind to
 // hold that lock, and the later ones give theirs back to the pool.
 
-// anchor is a connection that holds a read lock for parked readers. pool.mu guards users.
+// anchor is a connection that holds a read lock for parked readers. pool.mu guards its fields.
 type anchor struct {
 	readLock
 	own   *connection
@@ -37,31 +37,33 @@ func (r *Reader) Park() {
 	p, own := &r.lease.store.readers, r.own
 	r.parked, r.own, r.Conn, r.Env = &snapshot, nil, nil, nil
 	own.endUse()
-	if !p.moor(&r.lease, own, snapshot.Lock) {
-		p.shelve(own, r.lease.generation, false)
+	spare, moored := p.moor(&r.lease, own, snapshot.Lock)
+	if spare != nil {
+		p.shelve(spare, r.lease.generation, false)
 	}
-	select {
-	case <-r.Ended():
+	if !moored {
 		p.finished(&r.lease)
-	default:
 	}
 	<-p.slots
 }
 
-// moor gives a lease the anchor of a lock that its connection holds, unless the lease has been ended. It reports whether that connection has become the anchor.
-func (p *pool) moor(l *lease, own *connection, number int) bool {
+// moor gives a lease the anchor of a lock that its connection holds, unless the lease has been ended. It returns the connection that is not needed for that, if any.
+func (p *pool) moor(l *lease, own *connection, number int) (spare *connection, moored bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if l.end = nil; l.cause != nil {
-		return false
+		return own, false
 	}
 	lock := readLock{l.generation, number}
 	if p.anchors[lock] == nil {
-		p.anchors[lock] = &anchor{readLock: lock, own: own}
+		p.anchors[lock] = &anchor{readLock: lock}
 	}
 	l.anchor = p.anchors[lock]
 	l.anchor.users++
-	return l.anchor.own == own
+	if l.anchor.own == nil || l.anchor.own.favoured { // A large cache is of more use in the pool.
+		l.anchor.own, own = own, l.anchor.own
+	}
+	return own, true
 }
 
 // Resume gives a parked reader a connection on its state, and leaves any other reader as it is. After an error the reader is still parked.
@@ -91,22 +93,23 @@ func (p *pool) rejoin(ctx context.Context, l *lease, snapshot sqlite.Snapshot) (
 		p.mu.Unlock()
 		return nil, err
 	}
-	own, anchor := p.takeForLocked(snapshot), l.anchor
+	anchor := l.anchor
+	if anchor.users == 1 && anchor.own.conn.LastSaw(snapshot) { // The reader gets its own connection back.
+		delete(p.anchors, anchor.readLock)
+		l.anchor = nil
+		p.mu.Unlock()
+		return anchor.own, nil
+	}
+	own := p.takeForLocked(snapshot)
 	anchor.users++ // The lock must last, even if the lease is ended meanwhile.
 	p.mu.Unlock()
 	defer p.dropAnchor(anchor)
 	if own == nil {
-		if own, err = p.grow(ctx, func() *connection { return p.takeForLocked(snapshot) }); err != nil {
+		if own, err = p.grow(ctx, l, func() *connection { return p.takeForLocked(snapshot) }); err != nil {
 			return nil, err
 		}
-		p.mu.Lock()
-		err = p.endedLocked(l)
-		p.mu.Unlock()
 	}
-	if err == nil {
-		err = own.conn.BeginReadAt(snapshot)
-	}
-	if err != nil {
+	if err := own.conn.BeginReadAt(snapshot); err != nil {
 		p.closeReader(own)
 		return nil, err
 	}
@@ -115,7 +118,7 @@ func (p *pool) rejoin(ctx context.Context, l *lease, snapshot sqlite.Snapshot) (
 
 // takeForLocked returns the idle connection that loses least by joining a snapshot. It returns nil rather than empty a favoured cache, or take a schema back.
 func (p *pool) takeForLocked(s sqlite.Snapshot) *connection {
-	own, ok := p.idle.take(func(c *connection) bool { return c.conn.HasCached(s) })
+	own, ok := p.idle.take(func(c *connection) bool { return c.conn.LastSaw(s) })
 	if !ok {
 		own, ok = p.idle.take(func(c *connection) bool { return !c.favoured && c.conn.SchemaLead(s) == 0 })
 	}
@@ -129,6 +132,12 @@ func (p *pool) takeForLocked(s sqlite.Snapshot) *connection {
 
 // idleSchemasMax is how many connections may be idle before one of them has to take its schema back after all.
 const idleSchemasMax = 32
+
+// finishParked ends the lease of a parked reader. It is idempotent.
+func (p *pool) finishParked(l *lease) {
+	p.unmoor(l)
+	p.finished(l)
+}
 
 // unmoor takes the anchor from a lease, if it has one.
 func (p *pool) unmoor(l *lease) {

@@ -47,7 +47,7 @@ func (p *pool) take(ctx context.Context, l *lease) (*connection, error) {
 	}
 	own, err := p.admit(ctx, l, true)
 	if err == nil && own == nil {
-		own, err = p.grow(ctx, p.takeIdleLocked)
+		own, err = p.grow(ctx, l, p.takeIdleLocked)
 	}
 	if err != nil {
 		<-p.slots
@@ -76,16 +76,20 @@ func takeToken(ctx context.Context, tokens chan<- struct{}) error {
 
 // grow opens a connection, unless one has come back by the caller's turn. A connection takes about a megabyte, and opening it takes longer than most
 // statements do. So a burst of clients shares a few, and does not get one each.
-func (p *pool) grow(ctx context.Context, takeLocked func() *connection) (*connection, error) {
+func (p *pool) grow(ctx context.Context, l *lease, takeLocked func() *connection) (*connection, error) {
 	if err := takeToken(ctx, p.opening); err != nil {
 		return nil, err
 	}
 	defer func() { <-p.opening }()
 	p.mu.Lock()
-	own := takeLocked()
+	var own *connection
+	err := p.endedLocked(l)
+	if err == nil {
+		own = takeLocked()
+	}
 	p.mu.Unlock()
-	if own != nil {
-		return own, nil
+	if own != nil || err != nil {
+		return own, err
 	}
 	return p.openReader()
 }
@@ -177,9 +181,12 @@ func (c *connection) endUse() {
 // shelve makes a connection idle that no lease can interrupt any more, or closes it. keeps tells that its transaction may stay (kept.go).
 func (p *pool) shelve(own *connection, generation uint64, keeps bool) {
 	own.conn.ClearInterrupt()
-	p.mu.Lock()
 	var err error
-	if !keeps || own.calm != p.calm.now.Load() {
+	if !keeps {
+		err = own.conn.Rollback()
+	}
+	p.mu.Lock()
+	if keeps && own.calm != p.calm.now.Load() {
 		err = own.conn.Rollback()
 	}
 	usable := !p.closed && generation == p.generation && err == nil
@@ -218,8 +225,7 @@ func (p *pool) endWhere(cause error, pick func(l *lease) bool) int {
 	}
 	p.mu.Unlock()
 	for _, l := range parked {
-		p.unmoor(l)
-		p.finished(l)
+		p.finishParked(l)
 	}
 	return n
 }
@@ -275,6 +281,8 @@ func (p *pool) retire(cause error) {
 	idle, views := p.idle.drain(), p.views.drain()
 	p.mu.Unlock()
 	p.endWhere(cause, func(*lease) bool { return true })
+	p.opening <- struct{}{} // A connection that is being opened must find the old file whole.
+	<-p.opening
 	p.discard(idle, views)
 }
 
@@ -284,6 +292,9 @@ func (p *pool) trim() {
 	idle, views := p.idle.trim(), p.views.trim()
 	for _, own := range p.idle.items {
 		own.cache.look()
+	}
+	for _, a := range p.anchors { // in any order: each for itself
+		a.own.cache.look()
 	}
 	p.mu.Unlock()
 	p.discard(idle, views)

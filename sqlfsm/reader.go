@@ -127,8 +127,7 @@ func (r *Reader) Ended() <-chan struct{} { return r.lease.ended }
 func (r *Reader) Release() {
 	if r.parked != nil {
 		r.parked = nil
-		r.lease.store.readers.unmoor(&r.lease)
-		r.lease.store.readers.finished(&r.lease)
+		r.lease.store.readers.finishParked(&r.lease)
 	}
 	if r.own == nil {
 		return

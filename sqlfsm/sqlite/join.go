@@ -27,8 +27,8 @@ func (c *Conn) Snapshot() (Snapshot, bool) {
 	return Snapshot{int(wal.FreadLock), wal.Fhdr, wal.FminFrame, c.schema.parsed().Fschema_cookie}, true
 }
 
-// HasCached tells whether the pages in the connection's cache are those of a snapshot.
-func (c *Conn) HasCached(s Snapshot) bool {
+// LastSaw tells whether the connection's present or last transaction has a snapshot. Its cache then has the pages of that one.
+func (c *Conn) LastSaw(s Snapshot) bool {
 	wal := mainWAL(c)
 	return wal != nil && wal.Fhdr == s.header
 }
@@ -54,7 +54,7 @@ func (c *Conn) BeginReadAt(s Snapshot) error {
 	defer c.tls.Free(walIndexBlockBytes)
 	*at[[walIndexBlockBytes]byte](shown) = *at[[walIndexBlockBytes]byte](shared) // The writer changes only the entries of later frames.
 	*at[indexHead](shown) = s.indexHead()
-	if s.Lock == 0 && !c.HasCached(s) { // The block may be that of a later WAL, and would mislead refresh.
+	if s.Lock == 0 && !c.LastSaw(s) { // The block may be that of a later WAL, and would mislead refresh.
 		wal.Fhdr.FisInit = 0
 	}
 	*at[uintptr](wal.FapWiData), c.joining = shown, true

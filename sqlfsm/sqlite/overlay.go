@@ -226,7 +226,7 @@ func (o *Overlay) beginRead() error {
 		return nil
 	}
 	want, pinned := o.pin.Snapshot()
-	if !pinned || c.HasCached(want) {
+	if !pinned || c.LastSaw(want) {
 		return nil
 	}
 	o.cookie = 0
