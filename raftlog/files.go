@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"time"
 
 	"polyreme/raftlog/durable"
 )
@@ -159,7 +160,9 @@ func (s *segmentFiles) Delete(dir, name string) error {
 		if earlier != nil {
 			<-earlier
 		}
+		began := time.Now()
 		_ = os.Remove(filepath.Join(dir, name))
+		time.Sleep(time.Since(began)) // A disk that is told of free blocks does nothing else, so the syncs of the log get half of its time.
 	}()
 	return nil
 }
