@@ -7,7 +7,8 @@
 # With ROUNDS above 1 it runs all statements so many times, and then prints the medians.
 #
 # It fails if Polyreme misses a bound of docs/performance.md in any round: every statement and probe succeeds, no probe takes over
-# PROBE_MS_MAX (250), and no node takes over MEMORY_MB_MAX (600).
+# PROBE_MS_MAX (250), and no node takes over MEMORY_MB_MAX (600). With a slow probe it reports the longest commit that the idle
+# PostgreSQL had meanwhile, which shows how much of that time the machine's disk took.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 dir=$(mktemp -d)
@@ -28,8 +29,9 @@ ticks() {
 }
 servers() { if [ "$system" = polyreme ]; then echo "$nodes"; else head -1 "$dir/primary/postmaster.pid"; fi; }
 
+# probe PORT DATABASE SQL [FILE] repeats a statement, and notes its times.
 probe() {
-  stdbuf -oL psql -X -q -p "$1" -d "$2" <<<$'\\timing on\n'"$3"' \watch 0.05' >>"$dir/probes" 2>&1 &
+  stdbuf -oL psql -X -q -p "$1" -d "$2" <<<$'\\timing on\n'"$3"' \watch 0.05' >>"$dir/${4:-probes}" 2>&1 &
   probes+=" $!"
 }
 
@@ -49,13 +51,15 @@ flush() {
   sync
 }
 
+longest() { awk '/^Time:/ && $2 > most { most = $2 } END { printf "%.0f", most }' "$dir/$1"; }
+
 miss() { misses+=("$name, $rows rows, on $system: $1"); }
 
 # check_bounds PROBE_MS MEMORY_MB notes the bounds that the last statement has missed.
 check_bounds() {
   ! grep -qE 'ERROR|FATAL|error:' "$dir/probes" || miss "a probe has failed: $(grep -m 1 -E 'ERROR|FATAL|error:' "$dir/probes")"
   grep -q ^Time: "$dir/probes" || miss "no probe was answered"
-  (($1 <= probe_ms_max)) || miss "a probe took $1 ms, and the bound is $probe_ms_max"
+  (($1 <= probe_ms_max)) || miss "a probe took $1 ms, and the bound is $probe_ms_max; the idle PostgreSQL took $(longest bystander) ms"
   (($2 <= memory_mb_max)) || miss "a node took $2 MB, and the bound is $memory_mb_max"
 }
 
@@ -77,7 +81,8 @@ measure() {
   for system in $systems; do
     local -A before=()
     local probes= most=0 memory=0 began slowest
-    : >"$dir/probes"
+    rm -f "$dir/probes" "$dir/bystander"
+    [ "$system" = postgres ] || probe 16502 postgres "SET synchronous_commit = local; SELECT pg_logical_emit_message(true, '', '')" bystander
     probe "${follower[$system]}" postgres "INSERT INTO other VALUES (1)"
     probe "${port[$system]}" elsewhere "INSERT INTO other VALUES (1)"
     [ "$2" = no ] || probe "${follower[$system]}" postgres "SELECT n FROM big WHERE id = 7"
@@ -91,7 +96,7 @@ measure() {
     # shellcheck disable=SC2086
     kill $probes && wait $probes || true
     for pid in $(servers); do memory=$(awk -v most="$memory" '/VmHWM/ { print ($2 > most ? $2 : most) }' "/proc/$pid/status"); done
-    slowest=$(awk '/^Time:/ && $2 > most { most = $2 } END { printf "%.0f", most }' "$dir/probes")
+    slowest=$(longest probes)
     line+=$(awk -v ticks="$most" -v hz="$(getconf CLK_TCK)" 'BEGIN { printf "\t%.2f", ticks / hz }')$'\t'$slowest
     if [ "$system" = postgres ]; then
       flush
@@ -146,6 +151,7 @@ for system in $systems; do
 done
 for rows in ${ROWS:-500000 5000000}; do
   awk -v rows="$rows" 'BEGIN { for (i = 1; i <= rows; i++) printf "%d\t%d\t%d\tuser%d@example.org\t%0120d\n", i, i % 1000 + 1, i % 97, i * 7919 % rows, i }' >"$dir/rows"
+  sync # The system would otherwise write that file during the first statement.
   : >"$dir/results"
   for _ in $(seq "$rounds"); do
     header "$rows rows"
