@@ -95,3 +95,33 @@ func TestSerializableRivals(t *testing.T) {
 		}
 	})
 }
+
+// In each case the first block learns something about the jobs and writes a note. The second has found no note, and adds a job that changes what the
+// first has learnt. No serial order has both, and PostgreSQL refuses the first.
+func TestSerializableKeepsAllThatWasLearnt(t *testing.T) {
+	const last, fails = "(SELECT max(id) FROM job)", "SELECT 1 / (count(*) - 1) FROM job"
+	for name, statements := range map[string][]string{
+		"which row was deleted":    {"DELETE FROM job WHERE id = " + last},
+		"which row was updated":    {"UPDATE job SET done = true WHERE id = " + last},
+		"which row was merged":     {"MERGE INTO job USING " + last + " s ON id = max WHEN MATCHED THEN DELETE"},
+		"a failed query":           {"SAVEPOINT s", fails, "ROLLBACK TO s"},
+		"a failed cursor":          {"SAVEPOINT s", "DECLARE c CURSOR FOR " + fails, "FETCH c", "ROLLBACK TO s"},
+		"an error that was caught": {"DO $$ DECLARE n int; BEGIN " + fails + " INTO n; EXCEPTION WHEN division_by_zero THEN END $$"},
+		"read-only for a while":    {"SAVEPOINT s", "SET TRANSACTION READ ONLY", "TABLE job", "ROLLBACK TO s"},
+		"read-only in the end":     {"SET TRANSACTION READ ONLY", "TABLE job"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := sqltest.Start(t, 1).Nodes[0]
+				n.Query("CREATE TABLE job (id int, done bool); INSERT INTO job VALUES (1, false); CREATE TABLE note (n int)")
+				first, second := n.Connect(), n.Connect()
+				must(t, first, "BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO note VALUES (1)")
+				for _, sql := range statements {
+					sqltest.Run(first, sql)
+				}
+				must(t, second, "BEGIN ISOLATION LEVEL SERIALIZABLE; TABLE note; INSERT INTO job VALUES (2, false); COMMIT")
+				sqltest.Expect(t, first, "COMMIT", "ERROR 40001")
+			})
+		})
+	}
+}

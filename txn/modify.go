@@ -73,7 +73,7 @@ func (t *Transaction) execute(ctx context.Context, p *Portal, w Writing, take fu
 		return err
 	}
 	defer rows.Close()
-	end := func(bool) {}
+	end := func(error) {}
 	if seen != nil {
 		if end = t.reads.begin(p, rows, w, seen); w.Writer == nil {
 			give := take
@@ -96,7 +96,7 @@ func (t *Transaction) execute(ctx context.Context, p *Portal, w Writing, take fu
 			return err
 		})
 	}
-	end(err == nil)
+	end(err)
 	return err
 }
 

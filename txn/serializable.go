@@ -16,6 +16,7 @@ import (
 	"polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/txn/changeset"
 	"polyreme/txn/plans"
@@ -121,6 +122,11 @@ func (rs *readSet) tables() (all []uint32) {
 // comparesReads tells whether what the transaction reads must be the same when it commits.
 func (t *Transaction) comparesReads() bool { return t.Isolation == ast.Serializable }
 
+// staysReadOnly tells whether the transaction will commit no write. READ ONLY may have come after one, or may end with a savepoint.
+func (t *Transaction) staysReadOnly() bool {
+	return t.ReadOnly && !t.changes.Writes() && (len(t.savepoints) == 0 || t.savepoints[0].mark.readOnly)
+}
+
 // read runs a query and adds it to what COMMIT checks.
 func (rs *readSet) read(ctx context.Context, p *Portal) error {
 	t := rs.tx
@@ -190,10 +196,10 @@ func (w *witness) see(values []types.Value) {
 
 // begin notes what a query is about to read, which end completes. A query that skips rows is left out, and so is one that finds its row by a
 // key and locks it.
-func (rs *readSet) begin(p *Portal, rows *resultset.Query, w Writing, seen *witness) (end func(succeeded bool)) {
+func (rs *readSet) begin(p *Portal, rows *resultset.Query, w Writing, seen *witness) (end func(failure error)) {
 	r := &read{plan: p.Plan, tables: replicatedAmong(p.Plan, rows.Execution().Plan().Tables)}
 	if p.Plan.SkipsRows() || len(r.tables) == 0 {
-		return func(bool) {}
+		return func(error) {}
 	}
 	if !runsOnce(p.Plan) && !p.Plan.Effects.Has(effect.Notifies) && (w.Repeats || w.Writer == nil && p.Plan.Kind != plan.Write) {
 		rs.repeatable(r, rows)
@@ -204,11 +210,11 @@ func (rs *readSet) begin(p *Portal, rows *resultset.Query, w Writing, seen *witn
 		rs.add(r)
 	}
 	state := rs.tx.state
-	return func(succeeded bool) {
-		r.digest, r.done = seen.hash.Sum64(), succeeded
+	return func(failure error) {
+		r.digest, r.done = seen.hash.Sum64(), failure == nil
 		switch {
 		case early:
-		case succeeded && !(byKey && seen.shown):
+		case r.done && !(byKey && seen.shown), showsData(failure):
 			rs.add(r)
 			if rs.tx.state != state && rs.tx.node.Store.Changed(r.tables, state.Index) {
 				rs.overtaken = p.Plan
@@ -217,6 +223,12 @@ func (rs *readSet) begin(p *Portal, rows *resultset.Query, w Writing, seen *witn
 			r.at.release()
 		}
 	}
+}
+
+// showsData tells whether the failure of a query may say something about the rows that it has read. The client may go on from a savepoint.
+func showsData(failure error) bool {
+	ofWaits := []string{pgerr.SerializationFailure, pgerr.DeadlockDetected, pgerr.LockNotAvailable, pgerr.QueryCanceled}
+	return failure != nil && !slices.Contains(ofWaits, pgerr.Code(failure))
 }
 
 // replicatedAmong returns those of some tables of a statement that are not local. Nobody else changes the others.
@@ -244,6 +256,8 @@ func (rs *readSet) witnessRows(p *Portal, rows *resultset.Query) {
 		if r.stopped = !rows.Ended(); err == nil && r.stopped {
 			seen.see(rows.Values())
 			r.rows++
+		} else if showsData(err) {
+			r.query = nil
 		}
 		return err
 	}
@@ -403,7 +417,7 @@ func (rs *readSet) conditions() (conditions []raftlog.Condition) {
 // hold has a SERIALIZABLE transaction hold what it reads, before the statement of p.
 func (rs *readSet) hold(ctx context.Context, p *plans.Plan) error {
 	t := rs.tx
-	if !t.comparesReads() || t.ReadOnly {
+	if !t.comparesReads() || t.staysReadOnly() {
 		return nil
 	}
 	rs.stopIdleTimer()

@@ -110,7 +110,7 @@ func (c *Client) mayHold(portal *Portal) bool {
 // commits: at SERIALIZABLE, if it may write. What pg_locks shows is not the transaction's to rely on,
 // and nobody else can change what a query without tables shows.
 func (t *Transaction) validates(p *plans.Plan) bool {
-	return t.comparesReads() && (!t.ReadOnly || t.hadTemporary) && p.Kind == plan.Read && !p.ListsLocks() && p.UsesSchema()
+	return t.comparesReads() && (!t.staysReadOnly() || t.hadTemporary) && p.Kind == plan.Read && !p.ListsLocks() && p.UsesSchema()
 }
 
 // readsFresh tells whether a query may run without the write buffer: what the transaction has

@@ -29,7 +29,7 @@ type Host struct {
 	Crew   Crew // without one a Gather has no workers
 	// Found, unless it is nil, is where an eager Materialize keeps its rows. Those that a write has found do not count for work_mem.
 	Found *spill.Space
-	// Witness, unless it is nil, is shown all values that decide what a ModifyTable writes.
+	// Witness, unless it is nil, is shown which rows a ModifyTable writes, and all values that decide how.
 	Witness func(values []types.Value)
 }
 
