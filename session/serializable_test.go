@@ -1,9 +1,13 @@
 package session_test
 
 import (
+	"strconv"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"polyreme/internal/sqltest"
 	"polyreme/locks"
@@ -96,32 +100,95 @@ func TestSerializableRivals(t *testing.T) {
 	})
 }
 
-// In each case the first block learns something about the jobs and writes a note. The second has found no note, and adds a job that changes what the
-// first has learnt. No serial order has both, and PostgreSQL refuses the first.
+// In each case the first block writes a note, and learns something about the jobs. The second finds no note, and changes what the first has
+// learnt. No serial order has both.
 func TestSerializableKeepsAllThatWasLearnt(t *testing.T) {
-	const last, fails = "(SELECT max(id) FROM job)", "SELECT 1 / (count(*) - 1) FROM job"
-	for name, statements := range map[string][]string{
-		"which row was deleted":    {"DELETE FROM job WHERE id = " + last},
-		"which row was updated":    {"UPDATE job SET done = true WHERE id = " + last},
-		"which row was merged":     {"MERGE INTO job USING " + last + " s ON id = max WHEN MATCHED THEN DELETE"},
-		"a failed query":           {"SAVEPOINT s", fails, "ROLLBACK TO s"},
-		"a failed cursor":          {"SAVEPOINT s", "DECLARE c CURSOR FOR " + fails, "FETCH c", "ROLLBACK TO s"},
-		"an error that was caught": {"DO $$ DECLARE n int; BEGIN " + fails + " INTO n; EXCEPTION WHEN division_by_zero THEN END $$"},
-		"read-only for a while":    {"SAVEPOINT s", "SET TRANSACTION READ ONLY", "TABLE job", "ROLLBACK TO s"},
-		"read-only in the end":     {"SET TRANSACTION READ ONLY", "TABLE job"},
+	const (
+		schema = `CREATE SCHEMA s; CREATE TABLE job (id int PRIMARY KEY, n int); INSERT INTO job VALUES (1, 0); CREATE TABLE note (id int); CREATE SEQUENCE ids START 2;
+			CREATE TABLE step (job int REFERENCES job)`
+		last, fails               = "(SELECT max(id) FROM job)", "SELECT 1 / (count(*) - 1) FROM job"
+		inserts, updates, deletes = "INSERT INTO job VALUES (2, 7)", "UPDATE job SET n = n + 1 WHERE id = 1", "DELETE FROM job WHERE id = 1"
+	)
+	undone := func(sql string) string { return "SAVEPOINT s|" + sql + "|ROLLBACK TO s" }
+	synctest.Test(t, func(t *testing.T) {
+		n := sqltest.Start(t, 1).Nodes[0]
+		first, second := n.Connect(), n.Connect()
+		must(t, first, "SET search_path = s")
+		must(t, second, "SET search_path = s")
+		for _, c := range [][2]string{
+			{"DELETE FROM job WHERE id = " + last, inserts},
+			{"UPDATE job SET n = 1 WHERE id = " + last, inserts},
+			{"MERGE INTO job USING " + last + " s ON id = max WHEN MATCHED THEN DELETE", inserts},
+			{"UPDATE note SET id = 1 FROM job RETURNING n", updates},
+			{"COPY job TO STDOUT", inserts},
+			{"SELECT FROM job WHERE n = 7 FOR UPDATE SKIP LOCKED", inserts},
+			{"SELECT n FROM job WHERE id = 1 FOR KEY SHARE", updates},
+			{"VALUES ((SELECT n FROM job WHERE id = 2 FOR UPDATE))", inserts},
+			{"SELECT nextval('ids')|SELECT count(*) FROM job WHERE id = currval('ids')|SELECT nextval('ids')", inserts},
+			{"SELECT count(set_config('a.b', n::text, true)) FROM job", updates},
+			{"DO $$ DECLARE x int; BEGIN " + fails + " INTO x; EXCEPTION WHEN division_by_zero THEN END $$", inserts},
+			{"SET TRANSACTION READ ONLY|TABLE job", inserts},
+			{undone("SET TRANSACTION READ ONLY|TABLE job"), inserts},
+			{undone(fails), inserts},
+			{undone("DECLARE c CURSOR FOR " + fails + "|FETCH c"), inserts},
+			{undone(updates + " RETURNING n"), updates},
+			{undone("UPDATE job SET n = n + 1 WHERE id < 9 RETURNING n"), updates},
+			{undone("DELETE FROM job RETURNING n"), updates},
+			{undone(deletes), deletes},
+			{undone("INSERT INTO note VALUES (2)|SELECT count(*) FROM note JOIN job USING (id)"), inserts},
+			{undone("INSERT INTO step VALUES (2)"), inserts},
+			{undone("INSERT INTO step VALUES (1)"), deletes},
+			{undone(deletes), "INSERT INTO step VALUES (1)"},
+			{undone("UPDATE job SET id = 5 WHERE id = 1"), "INSERT INTO step VALUES (1)"},
+			{undone("ALTER TABLE job ADD CHECK (n < 5)"), inserts},
+		} {
+			must(t, first, schema)
+			must(t, first, "BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO note VALUES (1)")
+			for sql := range strings.SplitSeq(c[0], "|") {
+				sqltest.Run(first, sql)
+			}
+			must(t, second, "BEGIN ISOLATION LEVEL SERIALIZABLE; TABLE note; "+c[1]+"; COMMIT")
+			if got := sqltest.Run(first, "COMMIT"); got != "ERROR 40001" {
+				t.Errorf("%s beside %s: COMMIT gives %q", c[0], c[1], got)
+			}
+			must(t, first, "DROP SCHEMA s CASCADE")
+		}
+	})
+}
+
+// A function in a query gives the transaction a newer state, since an outdated row is in its way. The query goes on with the old one.
+func TestSerializableQueryThatIsOvertaken(t *testing.T) {
+	for _, c := range [][2]string{
+		{"SELECT n, take() FROM job", "COMMIT"},
+		{"SELECT n, take() FROM job", "PREPARE TRANSACTION 'x'"},
+		{"SELECT CASE x WHEN 1 THEN take() ELSE total() END FROM generate_series(1, 2) x", "COMMIT"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				n := sqltest.Start(t, 1).Nodes[0]
-				n.Query("CREATE TABLE job (id int, done bool); INSERT INTO job VALUES (1, false); CREATE TABLE note (n int)")
-				first, second := n.Connect(), n.Connect()
-				must(t, first, "BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO note VALUES (1)")
-				for _, sql := range statements {
-					sqltest.Run(first, sql)
-				}
-				must(t, second, "BEGIN ISOLATION LEVEL SERIALIZABLE; TABLE note; INSERT INTO job VALUES (2, false); COMMIT")
-				sqltest.Expect(t, first, "COMMIT", "ERROR 40001")
-			})
+		synctest.Test(t, func(t *testing.T) {
+			n := sqltest.Start(t, 1).Nodes[0]
+			n.Query(`CREATE TABLE job (n int); INSERT INTO job VALUES (0); CREATE TABLE seat (id int PRIMARY KEY); INSERT INTO seat VALUES (1); CREATE TABLE note ();
+				CREATE FUNCTION take() RETURNS int LANGUAGE plpgsql AS 'BEGIN INSERT INTO seat VALUES (1); RETURN 0; END';
+				CREATE FUNCTION total() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN sum(n) FROM job; END'`)
+			conn := n.Connect()
+			must(t, conn, "BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO note SELECT; SELECT count(*) FROM job; SELECT FROM seat WHERE id > 5")
+			n.Query("UPDATE job SET n = 1; DELETE FROM seat")
+			must(t, conn, c[0])
+			sqltest.Expect(t, conn, c[1], "ERROR 40001")
 		})
 	}
+}
+
+// The workers of a queue do not fail for the jobs that they have skipped, in whichever order they commit.
+func TestSerializableWorkersSkipEachOther(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := sqltest.Start(t, 1).Nodes[0]
+		n.Query("CREATE TABLE job (id int PRIMARY KEY); INSERT INTO job SELECT generate_series(1, 9)")
+		workers := []*pgconn.PgConn{n.Connect(), n.Connect(), n.Connect()}
+		for i, conn := range workers {
+			const take = "DELETE FROM job WHERE id = (SELECT id FROM job ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING id"
+			sqltest.Expect(t, conn, "BEGIN ISOLATION LEVEL SERIALIZABLE; "+take, strconv.Itoa(i+1))
+		}
+		for _, i := range []int{1, 2, 0} {
+			must(t, workers[i], "COMMIT")
+		}
+	})
 }

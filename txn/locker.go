@@ -259,6 +259,7 @@ func (k *locking) choose(skips bool) (chosen []int, g locks.Grant, err error) {
 	for i, held := 0, g.Held; err == nil && i < len(pending) && (k.Want == 0 || len(chosen) < k.Want); i, held = i+1, held[widths[i]:] {
 		if slices.Contains(held[:widths[i]], false) {
 			k.Candidates[pending[i]].Verdict = exec.Dropped
+			k.portal.skipped.Add(&k.Candidates[pending[i]])
 		} else {
 			chosen = append(chosen, pending[i])
 		}
@@ -437,10 +438,11 @@ func (t *Transaction) keepLocked(ctx context.Context, p *Portal, rows []rowlocks
 			return err
 		}
 	}
-	kept := rowlocks.ItemsOf(slices.DeleteFunc(slices.Clone(rows), func(row rowlocks.Row) bool { return row.Changes }))
+	mayBeUndone := (p.Plan.Bounded || p.Plan.Rival) && t.reads.mayOutliveLocks() // Its query is not among the reads.
+	kept := rowlocks.ItemsOf(slices.DeleteFunc(slices.Clone(rows), func(row rowlocks.Row) bool { return row.Changes && !mayBeUndone }))
 	if len(kept) == 0 {
 		return nil
-	} else if t.changes.ExpectedBytes() > t.ledgerBytes() && (!t.comparesReads() || len(t.savepoints) == 0) {
+	} else if t.changes.ExpectedBytes() > t.ledgerBytes() && !t.reads.mayOutliveLocks() {
 		t.commit.trustsLocks = true
 		return nil
 	}

@@ -14,6 +14,7 @@ import (
 	"polyreme/sqlfsm"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
+	"polyreme/txn/rowlocks"
 )
 
 // Portal is a statement bound to its parameters, and its rows once it runs.
@@ -30,11 +31,12 @@ type Portal struct {
 	// Planned, unless it is nil, is what the executor runs for the plan's query.
 	Planned *planner.Query
 
-	called      bool   // Params has the results of the plan's Calls
-	newest      bool   // Client.FollowDDL has seen it
-	rerun       bool   // its query runs again for SERIALIZABLE, and takes no locks
-	interleaves bool   // plan.Stage.Interleaves of its query
-	copied      copied // the rows of COPY FROM
+	called      bool             // Params has the results of the plan's Calls
+	newest      bool             // Client.FollowDDL has seen it
+	rerun       bool             // its query runs again for SERIALIZABLE, and takes no locks
+	interleaves bool             // plan.Stage.Interleaves of its query
+	skipped     rowlocks.Skipped // takes what its query skips, at SERIALIZABLE
+	copied      copied           // the rows of COPY FROM
 
 	line   int          // of these, see Line
 	byKey  *firstLook   // while a write by key runs on a state that may be older than the statement; else nil

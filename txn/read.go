@@ -106,7 +106,7 @@ func (c *Client) readPinned(ctx context.Context, p *Portal) error {
 func (t *Transaction) readPinnedView(ctx context.Context, p *Portal) error {
 	v := t.open[slices.IndexFunc(t.open, func(q openQuery) bool { return q.Query == t.pinned })].view
 	if t.validates(p.Plan) {
-		t.reads.add(&read{plan: p.Plan, tables: replicatedAmong(p.Plan, p.Plan.ReadsRelations)})
+		t.reads.addOf(v.state, &read{plan: p.Plan, tables: replicatedAmong(p.Plan, p.Plan.ReadsRelations)})
 	}
 	if v.state == t.state && t.oneSnapshot() {
 		if err := t.kept.plan(ctx, p); err != nil {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"hash/maphash"
+	"maps"
 	"slices"
 	"time"
 
@@ -55,7 +56,16 @@ type readSet struct {
 	shown bool               // the client has seen rows that are not compared: the state stays
 	// overtaken is a query whose functions have taken a newer state, in which its tables are others. The transaction cannot commit a write.
 	overtaken *plans.Plan
-	asleep    *time.Timer // lets them go while the client does nothing; nil while it does
+	// checked has the tables that foreign keys and DDL have searched within a savepoint. Locks keep what these have found, but only until ROLLBACK TO.
+	checked map[uint32]check
+	checks  int
+	asleep  *time.Timer // lets them go while the client does nothing; nil while it does
+}
+
+// check is the last statement that has searched a table in that way. number is readSet.checks after it.
+type check struct {
+	plan   *plans.Plan
+	number int
 }
 
 // read is a query whose result has to be the same at COMMIT.
@@ -66,6 +76,9 @@ type read struct {
 	query    *planner.Query
 	params   []types.Value
 	settings *settings.State
+	began    int64 // Client.began
+	// skipped has the rows that SKIP LOCKED has left out, or is nil.
+	skipped rowlocks.Skipped
 	// at are the changes that it has seen, and draws has what it has drawn from sequences, or is nil.
 	at    progress
 	draws *execution
@@ -78,11 +91,18 @@ type read struct {
 	rows    int64
 }
 
-// repeatable gives a read all that it needs to run again.
-func (rs *readSet) repeatable(r *read, rows *resultset.Query) {
+// repeatable gives a read all that it needs to run again, unless its query has effects, or depends on what the session may change before COMMIT.
+func (rs *readSet) repeatable(r *read, p *Portal, rows *resultset.Query) {
+	const ofSession = effect.Notifies | effect.AsksDrawn | effect.AsksSession
 	t := rs.tx
-	if rs.bytes <= t.settings.WorkspaceBytes {
-		r.query, r.params, r.settings, r.at, r.draws = rows.Execution().Plan(), rows.Execution().Params(), t.settings, t.progress(), t.current
+	if runsOnce(r.plan) || r.plan.Effects.Has(ofSession) || r.plan.Volatile && t.seeded.Begun() || rs.bytes > t.settings.WorkspaceBytes {
+		return
+	}
+	r.query, r.params = rows.Execution().Plan(), rows.Execution().Params()
+	r.settings, r.began, r.at, r.draws = t.settings, t.began, t.progress(), t.current
+	if r.plan.SkipsRows() {
+		r.skipped = rowlocks.Skipped{}
+		p.skipped = r.skipped
 	}
 }
 
@@ -97,6 +117,33 @@ func (rs *readSet) add(r *read) {
 	}
 	rs.list = append(rs.list, r)
 	rs.bytes += fixedBytes + types.Footprint(r.params)
+}
+
+// addOf is add for a read of a state that the transaction may have left since.
+func (rs *readSet) addOf(s *state, r *read) {
+	rs.add(r)
+	if rs.tx.state != s && rs.tx.node.Store.Changed(r.tables, s.Index) {
+		rs.overtaken = r.plan
+	}
+}
+
+// noteChecks comes before each statement that writes.
+func (rs *readSet) noteChecks(p *plans.Plan) {
+	if !rs.mayOutliveLocks() {
+		return
+	}
+	if rs.checks++; rs.checked == nil {
+		rs.checked = map[uint32]check{}
+	}
+	for _, table := range replicatedAmong(p, p.CheckedTables()) {
+		rs.checked[table] = check{p, rs.checks}
+	}
+}
+
+// mayOutliveLocks tells whether what a SERIALIZABLE transaction reads now may have to stay the same after ROLLBACK TO has ended its locks.
+func (rs *readSet) mayOutliveLocks() bool {
+	t := rs.tx
+	return t.comparesReads() && (len(t.savepoints) > 1 || len(t.savepoints) == 1 && !t.restarts())
 }
 
 // cut forgets all but the first n.
@@ -134,7 +181,7 @@ func (rs *readSet) read(ctx context.Context, p *Portal) error {
 		return err
 	}
 	checked, err := rs.expectRow(ctx, p)
-	if err == nil && !checked && p.computesOnDemand() {
+	if err == nil && !checked && (p.computesOnDemand() || p.Plan.Kind == plan.Copy) {
 		return t.startQuery(ctx, p)
 	}
 	var rows raftlog.Rows
@@ -194,17 +241,16 @@ func (w *witness) see(values []types.Value) {
 	w.hash.Write(w.record)
 }
 
-// begin notes what a query is about to read, which end completes. A query that skips rows is left out, and so is one that finds its row by a
-// key and locks it.
+// begin notes what a query is about to read, which end completes. A query is left out if it finds its row by a key and locks all columns of that row.
 func (rs *readSet) begin(p *Portal, rows *resultset.Query, w Writing, seen *witness) (end func(failure error)) {
 	r := &read{plan: p.Plan, tables: replicatedAmong(p.Plan, rows.Execution().Plan().Tables)}
-	if p.Plan.SkipsRows() || len(r.tables) == 0 {
+	if len(r.tables) == 0 {
 		return func(error) {}
 	}
-	if !runsOnce(p.Plan) && !p.Plan.Effects.Has(effect.Notifies) && (w.Repeats || w.Writer == nil && p.Plan.Kind != plan.Write) {
-		rs.repeatable(r, rows)
+	if w.Repeats || w.Writer == nil && p.Plan.Kind != plan.Write {
+		rs.repeatable(r, p, rows)
 	}
-	byKey := p.Plan.LocksRows() && len(r.tables) == 1 && (p.Plan.Bounded || p.Plan.Rival)
+	byKey := p.Plan.LocksRows() && len(r.tables) == 1 && (p.Plan.Bounded && p.Plan.Locks[0].Strength != ast.ForKeyShare || p.Plan.Rival)
 	early := w.Writer != nil && !byKey // Its rows may make the transaction take a newer state before it ends.
 	if early {
 		rs.add(r)
@@ -215,10 +261,7 @@ func (rs *readSet) begin(p *Portal, rows *resultset.Query, w Writing, seen *witn
 		switch {
 		case early:
 		case r.done && !(byKey && seen.shown), showsData(failure):
-			rs.add(r)
-			if rs.tx.state != state && rs.tx.node.Store.Changed(r.tables, state.Index) {
-				rs.overtaken = p.Plan
-			}
+			rs.addOf(state, r)
 		default:
 			r.at.release()
 		}
@@ -242,14 +285,14 @@ func replicatedAmong(p *plans.Plan, tables []uint32) []uint32 {
 // witnessRows is begin for a query that computes its rows on demand. Its digest is complete when the query is closed.
 func (rs *readSet) witnessRows(p *Portal, rows *resultset.Query) {
 	r := &read{plan: p.Plan, tables: replicatedAmong(p.Plan, rows.Execution().Plan().Tables), stopped: true}
-	if p.Plan.SkipsRows() || len(r.tables) == 0 {
+	if len(r.tables) == 0 {
 		return
 	} else if runsOnce(p.Plan) || p.Plan.Kind == plan.Write {
 		rs.add(r)
 		return
 	}
 	seen := newWitness()
-	rs.repeatable(r, rows)
+	rs.repeatable(r, p, rows)
 	rs.add(r)
 	rows.Around = func(step func() error) error {
 		err := step()
@@ -280,8 +323,8 @@ func (rs *readSet) end() {
 // rerun runs a query again on a state, without locks and without writes, and returns its digest.
 func (rs *readSet) rerun(ctx context.Context, r *read, s *state) (digest uint64, err error) {
 	t := rs.tx
-	defer func(now *settings.State) { t.settings = now }(t.settings)
-	t.settings = r.settings
+	defer func(now *settings.State, began int64) { t.settings, t.began = now, began }(t.settings, t.began)
+	t.settings, t.began = r.settings, r.began
 	if r.draws != nil {
 		defer t.running(&execution{plan: r.plan, drawn: r.draws.drawn.Again()})()
 	}
@@ -290,7 +333,11 @@ func (rs *readSet) rerun(ctx context.Context, r *read, s *state) (digest uint64,
 		return seen.hash.Sum64(), nil
 	}
 	p := &Portal{Plan: r.plan, Params: r.params, Planned: r.query, rerun: true}
-	err = t.each(ctx, p, t.viewAt(s, r.plan.Catalog, r.at.clone()), exec.Host{Witness: seen.see}, func(row []types.Value) error {
+	host := exec.Host{Witness: seen.see}
+	if r.skipped != nil {
+		host.Locker = r.skipped
+	}
+	err = t.each(ctx, p, t.viewAt(s, r.plan.Catalog, r.at.clone()), host, func(row []types.Value) error {
 		seen.see(row)
 		if left--; r.stopped && left == 0 {
 			return ErrEnough
@@ -350,26 +397,27 @@ func (rs *readSet) recheckOnNewest(ctx context.Context) error {
 }
 
 // keep follows ROLLBACK TO, which has undone the writes to some tables. The client knows what was read since the savepoint, whatever became of
-// these writes. So such a query gets the digest that it has without them, and the changes of others are still noticed.
-func (rs *readSet) keep(ctx context.Context, first int, undone []uint32) error {
+// these writes. A query that may have seen them cannot run again, and so its tables must stay unchanged.
+func (rs *readSet) keep(to *mark, undone []uint32) {
 	t := rs.tx
-	for _, r := range rs.list[min(first, len(rs.list)):] {
+	for _, r := range rs.list[min(to.reads, len(rs.list)):] {
 		if t.changes.Use(r.plan, r.tables); r.query == nil {
 			continue
 		}
 		sameSchema := len(r.at.ddl.Statements) == len(t.changes.Statements) && r.at.ddl.Local.Relations() == t.local.Relations()
+		sawUndone := to.changes.Before(r.at.rows, r.at.local) &&
+			slices.ContainsFunc(r.plan.ReadsRelations, func(table uint32) bool { return slices.Contains(undone, table) })
 		r.at.release()
 		r.at = t.progress()
-		if !sameSchema && (r.plan.Private || r.plan.NeedsLocal()) || !r.done {
+		if sawUndone || !sameSchema && (r.plan.Private || r.plan.NeedsLocal()) || !r.done {
 			r.query = nil
-		} else if slices.ContainsFunc(r.plan.ReadsRelations, func(table uint32) bool { return slices.Contains(undone, table) }) {
-			var err error
-			if r.digest, err = rs.rerun(ctx, r, t.state); err != nil {
-				r.query = nil
-			}
 		}
 	}
-	return context.Cause(ctx)
+	for _, table := range slices.Sorted(maps.Keys(rs.checked)) {
+		if c := rs.checked[table]; c.number > to.checks && t.state != nil {
+			rs.add(&read{plan: c.plan, tables: []uint32{table}})
+		}
+	}
 }
 
 // check brings a transaction that is about to commit to a state after which the tables that it has
@@ -378,10 +426,10 @@ func (rs *readSet) keep(ctx context.Context, first int, undone []uint32) error {
 func (rs *readSet) check(ctx context.Context, again bool) error {
 	t := rs.tx
 	read := rs.tables()
-	if len(read) == 0 || t.commit.isPrepared() {
+	if len(read) > 0 && rs.overtaken != nil {
+		return rowlocks.ErrReadChanged(rs.overtaken)
+	} else if len(read) == 0 || t.commit.isPrepared() {
 		return nil
-	} else if p := rs.overtaken; p != nil {
-		return rowlocks.ErrReadChanged(p)
 	}
 	tables := slices.Compact(slices.Sorted(slices.Values(slices.Concat(read, t.changes.Written()))))
 	turns := make([]locks.Item, len(tables))
@@ -421,7 +469,7 @@ func (rs *readSet) hold(ctx context.Context, p *plans.Plan) error {
 		return nil
 	}
 	rs.stopIdleTimer()
-	wrote := p.Kind != plan.Read || len(t.changes.Wrote) > 0
+	wrote := !p.OnlyQueries() || len(t.changes.Wrote) > 0
 	rs.Note(p, wrote)
 	if rs.held == len(rs.Tables) || !wrote && p.Last.Load() {
 		return nil

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/plan"
 	"polyreme/raftlog"
 	"polyreme/txn/plans"
 	"polyreme/txn/tablewriter"
@@ -39,7 +38,7 @@ var wayNames = [...]string{
 
 // Way says which way a statement would take now.
 func (c *Client) Way(p *plans.Plan) string {
-	if p.Modify == nil && (p.Kind == plan.Read || p.Kind == plan.Copy) {
+	if p.OnlyQueries() {
 		return wayNames[c.queryWay(p)]
 	}
 	return wayNames[c.writeWay(&Portal{Plan: p})]
@@ -110,7 +109,7 @@ func (c *Client) mayHold(portal *Portal) bool {
 // commits: at SERIALIZABLE, if it may write. What pg_locks shows is not the transaction's to rely on,
 // and nobody else can change what a query without tables shows.
 func (t *Transaction) validates(p *plans.Plan) bool {
-	return t.comparesReads() && (!t.staysReadOnly() || t.hadTemporary) && p.Kind == plan.Read && !p.ListsLocks() && p.UsesSchema()
+	return t.comparesReads() && (!t.staysReadOnly() || t.hadTemporary) && p.OnlyQueries() && !p.ListsLocks() && p.UsesSchema()
 }
 
 // readsFresh tells whether a query may run without the write buffer: what the transaction has

@@ -140,6 +140,7 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 		return result, err
 	}
 	defer t.reads.startIdleTimer()
+	t.reads.noteChecks(p.Plan)
 	if err := t.prepareLocks(ctx, p.Plan); err != nil {
 		return result, err
 	}

@@ -223,7 +223,7 @@ func (p rowPlanner) changes(stage *Stage, statement *tree.Query, named bool) {
 		p.write(stage, q)
 	}
 	stage.Interleaves = slices.ContainsFunc(stage.Changes, firesBefore) || tree.QueryContains(statement, mayWait)
-	stage.Repeats = len(writes) == 1 && statement.Write != nil && !readsLate(statement)
+	stage.Repeats = len(writes) == 1 && statement.Write != nil && !readsLate(statement) && !returnsJoined(statement)
 }
 
 // firesBefore tells whether a change has a BEFORE trigger for each row, in its table or in a descendant.
@@ -239,6 +239,15 @@ func firesBefore(c *RowChange) bool {
 func mayWait(x tree.Expr) bool {
 	f, calls := x.(*tree.Call)
 	return tree.MayWrite(x) || calls && f.Fn.Effects.Has(effect.TakesAdvisory)
+}
+
+// returnsJoined tells whether RETURNING may show columns of other tables than the one that is written.
+func returnsJoined(q *tree.Query) bool {
+	joined := func(x tree.Expr) bool {
+		v, ok := x.(*tree.Var)
+		return ok && v.Entry != q.Write.Target
+	}
+	return slices.ContainsFunc(q.Targets, func(t tree.Target) bool { return tree.Contains(t.X, joined) })
 }
 
 // readsLate tells whether a write has a sub-query that runs only after a row is written.

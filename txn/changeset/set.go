@@ -111,6 +111,11 @@ func (s *Set) Release(m Mark) {
 	s.tallies.join(m.outer, m.tallies)
 }
 
+// Before tells whether one of two views, of Rows and of the local rows, may have changes from after the mark.
+func (m Mark) Before(rows, local writebuffer.View) bool {
+	return m.rows.End() < rows.End() || m.local.End() < local.End()
+}
+
 // RollbackTo undoes what was done since a mark, which stays. With keepsReads the expectations stay, too.
 func (s *Set) RollbackTo(m Mark, keepsReads bool) {
 	s.Rows.RollbackTo(m.rows)

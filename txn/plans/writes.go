@@ -187,3 +187,26 @@ func (p *Plan) DefinesTemporary() bool {
 func (p *Plan) DoesNothing() bool {
 	return p.Kind == plan.Schema && len(p.Ops) == 0 && p.Fill == nil && !p.IsLocal()
 }
+
+// OnlyQueries tells whether the statement is a query without writes, or COPY TO of one.
+func (p *Plan) OnlyQueries() bool {
+	return p.Modify == nil && (p.Kind == plan.Read || p.Kind == plan.Copy)
+}
+
+// CheckedTables returns the tables that DDL validates, or that are at the other ends of the foreign keys of a write. Some may come several times.
+func (p *Plan) CheckedTables() (tables []uint32) {
+	for _, s := range p.Work.Scans {
+		if p.Catalog.RelationByOID(s.Table.OID) != nil {
+			tables = append(tables, s.Table.OID)
+		}
+	}
+	for _, part := range p.parts {
+		tables = append(tables, part.Parents...)
+		if part.Direct && (part.Effects.Has(effect.Deletes) || part.Effects.Has(effect.Updates) && len(part.Keys) > 0) {
+			for _, k := range p.Catalog.ReferencingForeignKeys(part.Target) {
+				tables = append(tables, k.Relation.OID)
+			}
+		}
+	}
+	return tables
+}

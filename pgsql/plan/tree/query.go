@@ -11,21 +11,7 @@ import (
 // BoundedQuery tells whether the text of a query bounds its work: it reads no
 // table, or one by a unique key.
 func BoundedQuery(q *Query) bool {
-	if q.Op != 0 || q.Sets != nil {
-		return false
-	}
-	if q.Values != nil {
-		return true
-	}
-	for i := range q.Targets {
-		if HasQuery(q.Targets[i].X) {
-			return false
-		}
-	}
-	if q.Where != nil && HasQuery(q.Where) {
-		return false
-	}
-	return len(q.From) == 0 || BoundedFrom(q)
+	return q.Op == 0 && q.Sets == nil && SubLinks(q) == nil && (q.Values != nil || len(q.From) == 0 || BoundedFrom(q))
 }
 
 // HasQuery tells whether a sub-query is in x.
