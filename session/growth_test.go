@@ -304,3 +304,24 @@ func TestGrowthOfQueues(t *testing.T) {
 		sqltest.Expect(t, block, "SELECT n - (SELECT count(*) FROM job WHERE state = 0) FROM step", "0")
 	}
 }
+
+// Two migrations run side by side. To follow the first, the second goes over the objects of each once, and not over all pairs.
+func TestGrowthBesideAMigration(t *testing.T) {
+	n := sqltest.Start(t, 1).Nodes[0]
+	block, other := n.Connect(), n.Connect()
+	allocations := func(conn *pgconn.PgConn, sql string) uint64 {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		must(t, conn, sql)
+		runtime.ReadMemStats(&after)
+		return after.Mallocs - before.Mallocs
+	}
+	const migration = `DO $$ BEGIN FOR i IN 1..60 LOOP EXECUTE 'CREATE TABLE %s' || i || ' (id serial PRIMARY KEY)'; END LOOP; END $$`
+	making := allocations(block, "BEGIN; "+fmt.Sprintf(migration, "own"))
+	must(t, other, fmt.Sprintf(migration, "other"))
+	must(t, other, "TABLE other1")
+	if following := allocations(block, "SELECT"); following > 2*making {
+		t.Errorf("%d allocations to follow the other migration, and %d for the own one", following, making)
+	}
+	must(t, block, "COMMIT")
+}

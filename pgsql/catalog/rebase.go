@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"polyreme/pgsql/level"
-	"polyreme/pgsql/types"
 )
 
 // An Edit on a newer catalog
@@ -19,34 +18,6 @@ import (
 
 // ErrConflict tells that an Edit contradicts what others have committed since it was made.
 var ErrConflict = errors.New("catalog: two changes of the schema contradict each other")
-
-// ChangedAfter returns the objects that were made or changed after a version. Indexes, row types and what extensions bring are parts of others.
-func (c *Catalog) ChangedAfter(version uint64) (oids []uint32) {
-	note := func(oid uint32, changed uint64, whole bool) {
-		if whole && changed > version {
-			oids = append(oids, oid)
-		}
-	}
-	for _, s := range c.Schemas() {
-		note(s.OID, s.Version, true)
-	}
-	for oid, r := range c.relations.all() {
-		note(oid, r.Version, r.Index == nil && !r.System)
-	}
-	for _, t := range c.Types() {
-		note(uint32(t.OID), t.Version, t.Extension == 0)
-	}
-	for oid, f := range c.functions.all() {
-		note(oid, f.Version, f.Extension == 0)
-	}
-	for _, x := range c.Extensions() {
-		note(x.OID, x.Version, true)
-	}
-	for oid, x := range c.entityByOID.all() {
-		note(oid, x.Version, true)
-	}
-	return oids
-}
 
 // Rebase returns an open Edit that does to a newer catalog what this one has done to its base. Operations must have been called.
 // The texts of views keep the names of schemas that they had, which the caller has to mend.
@@ -244,53 +215,6 @@ func (s *Shared) mergeMembers(m *merger, was, mine []Member) {
 // mergeConfig merges lists of name=value.
 func mergeConfig(m *merger, was, mine, theirs []string) []string {
 	return mergeList(m, was, mine, theirs, func(set string) string { return strings.SplitN(set, "=", 2)[0] }, lastWins)
-}
-
-// CheckBeside fails if the Edit gives a name that one of some other objects has, or drops something that these need. Operations must have been called.
-func (e *Edit) CheckBeside(others []uint32) error {
-	next, changed := e.Catalog(), e.Changed()
-	_, own := e.rows()
-	w, needs := rowWriter{level: next.Level, rows: own}, needList{cat: e.base, isLocal: func(uint32) bool { return false }}
-	for _, oid := range others {
-		if _, isOwn := slices.BinarySearch(changed, oid); !isOwn {
-			w.object(e.base, oid)
-		}
-		if r := next.RelationByOID(oid); r != nil {
-			needs.relation(r)
-		}
-	}
-	given := map[UniqueName]bool{}
-	for i := range w.rows {
-		name, named := next.uniqueName(&w.rows[i])
-		if named && given[name] {
-			return ErrConflict
-		}
-		given[name], needs.needs = true, w.rows[i].appendNeeds(needs.needs, nil)
-	}
-	dropped := func(n Need) bool { return e.base.has(n) && !next.has(n) }
-	holds := func(r Rewrite) bool { return r.Class == PgAuthIDOID && r.Deletes && next.Holdings(r.OID) != nil }
-	if slices.ContainsFunc(needs.needs, dropped) || slices.ContainsFunc(e.Rewrites(), holds) {
-		return ErrConflict
-	}
-	return nil
-}
-
-// object writes the rows of the object with an OID.
-func (w *rowWriter) object(c *Catalog, oid uint32) {
-	w.schema(c.schemas[oid])
-	w.relation(c.relations.get(oid))
-	w.declared(c.types.get(types.OID(oid)), c.Domain(types.OID(oid)))
-	w.function(c.Function(oid))
-	w.extension(c.extensions[oid])
-	w.entity(c.Entity(oid))
-}
-
-// has tells whether the catalog has an object, a constraint or a column.
-func (c *Catalog) has(n Need) bool {
-	if r := c.relations.get(n.OID); r != nil && n.Class == PgClassOID && n.Column > 0 {
-		return r.ColumnByNum(n.Column) != nil && !r.ColumnByNum(n.Column).Dropped
-	}
-	return c.exists(n.Class, n.OID) || n.Class == PgConstraintOID && c.constraintHome.get(n.OID) != 0
 }
 
 // OnlyUses tells whether a relation counts as changed only because others come to refer to it.

@@ -11,11 +11,11 @@ import (
 )
 
 // Rebase returns a statement that has run, for the catalog that others have made since. It looks up no name and checks no privilege again.
-// others are the objects that they have changed. The error is catalog.ErrConflict if the two do not go together.
-func (st *Statement) Rebase(newer *catalog.Catalog, others []uint32) (_ *Statement, err error) {
+// lately has the objects that they have changed since the last call. The error is catalog.ErrConflict if the two do not go together.
+func (st *Statement) Rebase(newer *catalog.Catalog, lately catalog.Others) (_ *Statement, err error) {
 	defer lookup.Recover(&err)
 	// What an earlier call has added for the objects of others is under no lock, so each call begins with the statement as it ran.
-	others = slices.Compact(slices.Sorted(slices.Values(slices.Concat(st.others, others))))
+	others := slices.Compact(slices.Sorted(slices.Values(slices.Concat(st.others, lately.OIDs))))
 	st = cmp.Or(st.asRun, st)
 	next := *st
 	next.Depends, next.asRun, next.others = nil, st, others
@@ -31,6 +31,9 @@ func (st *Statement) Rebase(newer *catalog.Catalog, others []uint32) (_ *Stateme
 	}
 	a := newPlanner("", lookup.Options{Catalog: newer, SearchPath: st.path}, analyze.CatalogText)
 	if next.edit, next.Ops, err = ddl.New(a.analyzer).Rebase(st.edit, st.Ops, others); err != nil {
+		return nil, err
+	}
+	if err := next.edit.CheckBeside(lately); err != nil {
 		return nil, err
 	}
 	next.NewCatalog, next.Changes = next.edit.Catalog().With(st.NewCatalog.Local()), next.edit.Changed()

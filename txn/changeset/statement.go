@@ -101,7 +101,7 @@ func (s *Set) Follow(cat *catalog.Catalog) error {
 		return nil
 	}
 	var schema Schema
-	var others []uint32
+	var others catalog.Others
 	base, rebased := s.Schema().Base, slices.Clone(s.Statements)
 	if base != nil {
 		others = cat.ChangedAfter(base.Version)

@@ -325,7 +325,7 @@ func (p *Plan) Keep(cat *catalog.Catalog) *Plan {
 }
 
 // Rebase is plan.Statement.Rebase. The statement has locked the relations that it uses, so only a fault lets others drop these, or alter the ones that it empties.
-func (p *Plan) Rebase(cat *catalog.Catalog, others []uint32) (*Plan, error) {
+func (p *Plan) Rebase(cat *catalog.Catalog, others catalog.Others) (*Plan, error) {
 	for _, oid := range p.ReadsRelations {
 		was, is := p.Catalog.RelationByOID(oid), cat.RelationByOID(oid)
 		if Lockable(was) && (is == nil || p.Kind != plan.Schema && p.Fill == nil && !(SameRows(was, is) && slices.Equal(was.StoredTables(), is.StoredTables()))) {

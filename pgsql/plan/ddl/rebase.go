@@ -40,7 +40,7 @@ func (d *Planner) Rebase(edit *catalog.Edit, ops []emit.Op, others []uint32) (_ 
 		return nil, nil, catalog.ErrConflict
 	}
 	ops = slices.Insert(stores, slices.IndexFunc(ops, isCatalogOp), d.catalogOps()...)
-	return d.Edit, append(ops, d.ops...), d.Edit.CheckBeside(others)
+	return d.Edit, append(ops, d.ops...), nil
 }
 
 func isCatalogOp(op emit.Op) bool { return op.OfEdit }

@@ -1,0 +1,136 @@
+package catalog
+
+import (
+	"slices"
+
+	"polyreme/pgsql/types"
+)
+
+// Others are the objects that other transactions have made or changed. Each edit of a transaction is checked against them, so they are
+// indexed by their names and their needs.
+type Others struct {
+	OIDs []uint32
+
+	named   map[UniqueName]uint32
+	needing map[Need][]uint32
+}
+
+// ChangedAfter returns the objects that were made or changed after a version.
+func (c *Catalog) ChangedAfter(version uint64) Others {
+	others := Others{c.changedAfter(version), map[UniqueName]uint32{}, map[Need][]uint32{}}
+	for _, oid := range others.OIDs {
+		w, list := rowWriter{level: c.Level}, needList{cat: c, isLocal: func(uint32) bool { return false }}
+		w.object(c, oid)
+		if r := c.RelationByOID(oid); r != nil {
+			list.relation(r)
+		}
+		for i := range w.rows {
+			if name, named := c.uniqueName(&w.rows[i]); named {
+				others.named[name] = oid
+			}
+			list.needs = w.rows[i].appendNeeds(list.needs, nil)
+		}
+		for _, n := range list.sorted() {
+			others.needing[n] = append(others.needing[n], oid)
+		}
+	}
+	return others
+}
+
+// suspects returns those that have one of some names, or need something that is dropped. It returns nil for none.
+func (o Others) suspects(names []UniqueName, dropped func(Need) bool) (oids []uint32) {
+	for _, name := range names {
+		if oid, taken := o.named[name]; taken {
+			oids = append(oids, oid)
+		}
+	}
+	for need, by := range o.needing { // in any order: the result is sorted
+		if dropped(need) {
+			oids = append(oids, by...)
+		}
+	}
+	slices.Sort(oids)
+	return slices.Compact(oids)
+}
+
+// changedAfter returns Others.OIDs. Indexes, row types and what extensions bring are parts of other objects.
+func (c *Catalog) changedAfter(version uint64) (oids []uint32) {
+	note := func(oid uint32, changed uint64, whole bool) {
+		if whole && changed > version {
+			oids = append(oids, oid)
+		}
+	}
+	for _, s := range c.Schemas() {
+		note(s.OID, s.Version, true)
+	}
+	for oid, r := range c.relations.all() {
+		note(oid, r.Version, r.Index == nil && !r.System)
+	}
+	for _, t := range c.Types() {
+		note(uint32(t.OID), t.Version, t.Extension == 0)
+	}
+	for oid, f := range c.functions.all() {
+		note(oid, f.Version, f.Extension == 0)
+	}
+	for _, x := range c.Extensions() {
+		note(x.OID, x.Version, true)
+	}
+	for oid, x := range c.entityByOID.all() {
+		note(oid, x.Version, true)
+	}
+	return oids
+}
+
+// CheckBeside fails if the Edit gives a name that one of some other objects has, or drops something that these need. Operations must have been called.
+func (e *Edit) CheckBeside(others Others) error {
+	next, changed := e.Catalog(), e.Changed()
+	dropped := func(n Need) bool { return !next.has(n) && e.base.has(n) }
+	holds := func(r Rewrite) bool { return r.Class == PgAuthIDOID && r.Deletes && next.Holdings(r.OID) != nil }
+	if slices.ContainsFunc(e.Rewrites(), holds) {
+		return ErrConflict
+	}
+	suspects := others.suspects(e.names, dropped)
+	if suspects == nil && e.shared == nil { // The rows of an edit of roles or databases have all of these.
+		return nil
+	}
+	_, own := e.rows() // This edit or an earlier one may have changed the suspects too.
+	w, needs := rowWriter{level: next.Level, rows: own}, needList{cat: e.base, isLocal: func(uint32) bool { return false }}
+	for _, oid := range suspects {
+		if _, isOwn := slices.BinarySearch(changed, oid); !isOwn {
+			w.object(e.base, oid)
+		}
+		if r := next.RelationByOID(oid); r != nil {
+			needs.relation(r)
+		}
+	}
+	given := map[UniqueName]bool{}
+	for i := range w.rows {
+		name, named := next.uniqueName(&w.rows[i])
+		if named && given[name] {
+			return ErrConflict
+		}
+		given[name], needs.needs = true, w.rows[i].appendNeeds(needs.needs, nil)
+	}
+	if slices.ContainsFunc(needs.needs, dropped) {
+		return ErrConflict
+	}
+	return nil
+}
+
+// object writes the rows of the object with an OID.
+func (w *rowWriter) object(c *Catalog, oid uint32) {
+	w.schema(c.schemas[oid])
+	w.relation(c.relations.get(oid))
+	w.declared(c.types.get(types.OID(oid)), c.Domain(types.OID(oid)))
+	w.function(c.Function(oid))
+	w.extension(c.extensions[oid])
+	w.entity(c.Entity(oid))
+}
+
+// has tells whether the catalog has an object, a constraint or a column.
+func (c *Catalog) has(n Need) bool {
+	if r := c.relations.get(n.OID); r != nil && n.Class == PgClassOID && n.Column > 0 {
+		return r.ColumnByNum(n.Column) != nil && !r.ColumnByNum(n.Column).Dropped
+	}
+	return c.exists(n.Class, n.OID) || n.Class == PgConstraintOID && c.constraintHome.get(n.OID) != 0
+}
