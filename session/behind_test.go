@@ -62,3 +62,20 @@ func TestFollowerSurveysTheNewestSchema(t *testing.T) {
 		}
 	})
 }
+
+// A write by key relies on its locks to learn how new its state must be. They do not tell of a key that was drawn, nor that a row has left its key.
+func TestFollowerWritesByTheNewestKeys(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		nodes := sqltest.Start(t, 2).Nodes
+		other, client := nodes[0].Connect(), nodes[1].Connect()
+		must(t, client, "CREATE TABLE t (id serial PRIMARY KEY, n int); SET lock_timeout = '1s'")
+		must(t, client, "BEGIN; INSERT INTO t VALUES (2, 2); COMMIT")
+		must(t, other, "INSERT INTO t (n) VALUES (1)")
+		sqltest.Expect(t, client, "BEGIN; INSERT INTO t VALUES (1, 0)", "ERROR 23505")
+		must(t, client, "ROLLBACK; TABLE t")
+		must(t, other, "UPDATE t SET id = 9 WHERE id = 1; UPDATE t SET id = 1 WHERE id = 2")
+		must(t, other, "BEGIN; DELETE FROM t WHERE id = 9")
+		sqltest.Expect(t, client, "BEGIN; UPDATE t SET n = n + 1 WHERE id = 1 RETURNING n", "3")
+	})
+}

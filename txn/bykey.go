@@ -16,7 +16,7 @@ import (
 // takes the newest state if others have changed that row, and runs once. Only a write that finds no row has no grant to go by. That write asks,
 // and looks again if its state was too old. It has computed nothing for a row by then.
 //
-// A write also asks before it waits, if its WHERE has more than the key, or if the leader says that its row may have another key. The row may
+// A write also asks before it waits, if its WHERE has more than the key, or if its row has or may have another key. The row may
 // have ceased to meet the condition before the statement began, and PostgreSQL would not wait for that row.
 
 // firstLook is what has happened to a write by key on a state that may be older than the statement.

@@ -291,7 +291,7 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 		}
 		r.Inherits = k.portal.byKey != nil && k.portal.byKey.heir && len(k.asked) == 1 && r.Items[0].Key.Scope == locks.OneRow && r.Items[0].Mode == locks.ForNoKeyUpdate
 		unsure := k.portal.byKey != nil && !k.portal.byKey.asked
-		if unsure && p.Conditional {
+		if unsure && (p.Conditional || rows[0].Key != k.rows[0].Key && !k.portal.byKey.grant.Waited) {
 			r.Wait = locks.Fail
 		}
 		got, err := t.lockFound(k.ctx, &k.refusals, t.state.Index, r)

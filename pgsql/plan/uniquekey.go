@@ -15,10 +15,18 @@ func (w *Writing) inserts(cat *catalog.Catalog, given func(*catalog.Column) bool
 			return key.Num != 0 && !given(w.target.ColumnByNum(key.Num)) && draws(w.target.ColumnByNum(key.Num))
 		})
 		if ix.Unique && !drawn {
-			w.Keys = with(w.Keys, ix.OID)
+			w.gives(ix)
 		}
 	}
 	w.refers(cat, func(c *catalog.Column) bool { return given(c) || c.Default != "" })
+}
+
+// gives notes one such key.
+func (w *Writing) gives(ix *catalog.Index) {
+	w.Keys = with(w.Keys, ix.OID)
+	w.NamesDrawnKey = w.NamesDrawnKey || slices.ContainsFunc(ix.Columns, func(key catalog.IndexColumn) bool {
+		return key.Num != 0 && draws(w.target.ColumnByNum(key.Num))
+	})
 }
 
 // draws tells whether the default of a column is another value each time: of a sequence, or a UUID.
@@ -35,7 +43,8 @@ func (w *Writing) updates(cat *catalog.Catalog, sets func(*catalog.Column) bool)
 		}
 		column := slices.ContainsFunc(ix.Columns, func(key catalog.IndexColumn) bool { return key.Num != 0 && changes(w.target.ColumnByNum(key.Num)) })
 		if column || ix.Where != "" || slices.ContainsFunc(ix.Columns, func(key catalog.IndexColumn) bool { return key.Num == 0 }) {
-			w.Keys, w.Rekeys = with(w.Keys, ix.OID), w.Rekeys || column
+			w.gives(ix)
+			w.Rekeys = w.Rekeys || column
 		}
 	}
 	w.refers(cat, changes)

@@ -67,7 +67,9 @@ func (p *Plan) ByKey() bool {
 
 // GoesByLocks tells whether such a write need not ask how new its state must be, because its locks tell. An UPDATE with a volatile
 // function would call that function for an outdated row.
-func (p *Plan) GoesByLocks() bool { return p.ByKey() && (p.InsertsValues() || !p.Volatile) }
+func (p *Plan) GoesByLocks() bool {
+	return p.ByKey() && (p.InsertsValues() || !p.Volatile) && !slices.ContainsFunc(p.parts, func(part *Plan) bool { return part.NamesDrawnKey })
+}
 
 // AsStatement tells whether a write is DDL or TRUNCATE, whose operations the log runs.
 func (p *Plan) AsStatement() bool { return p.Kind == plan.Schema || p.Clears }
