@@ -24,3 +24,17 @@ func TestLoneInsertReturnsLastingCtids(t *testing.T) {
 		}
 	})
 }
+
+// A new integer primary key gives the rows other ctids, so an earlier one would name another row.
+func TestCtidFromBeforeAPrimaryKey(t *testing.T) {
+	conn := sqltest.Start(t, 1).Nodes[0].Connect()
+	must(t, conn, "CREATE TABLE heap (id int); INSERT INTO heap VALUES (3), (2), (1)")
+	for _, level := range []string{"READ COMMITTED", "REPEATABLE READ"} {
+		deletion := "DELETE FROM heap WHERE ctid = '" + sqltest.Run(conn, "BEGIN ISOLATION LEVEL "+level+"; SELECT ctid FROM heap WHERE id = 3") + "' RETURNING id"
+		sqltest.Expect(t, conn, "SAVEPOINT s; ALTER TABLE heap ADD PRIMARY KEY (id); "+deletion, "ERROR 0A000")
+		sqltest.Expect(t, conn, "ROLLBACK TO s; "+deletion, "3")
+		must(t, conn, "ROLLBACK")
+	}
+	must(t, conn, "BEGIN; ALTER TABLE heap ADD PRIMARY KEY (id)")
+	sqltest.Expect(t, conn, "SELECT id FROM heap WHERE ctid = '"+sqltest.Run(conn, "SELECT ctid FROM heap WHERE id = 3")+"'", "3")
+}

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"cmp"
+	"slices"
 
 	"polyreme/locks"
 	"polyreme/pgwire/pgerr"
@@ -23,7 +24,7 @@ func errCtidReused() error {
 
 // noteCtids comes before a query that reads a state, or with 0 the newest. It notes that the client may learn ctids.
 func (c *Client) noteCtids(p *plans.Plan, state raftlog.Index) {
-	for i := 0; p.NamesCtid && !c.tx.hasSnapshot() && i < len(p.ReadsRelations); i++ {
+	for i := 0; p.NamesCtid && i < len(p.ReadsRelations); i++ {
 		table := p.ReadsRelations[i]
 		c.ctids[table] = cmp.Or(c.ctids[table], state, c.node.Store.AppliedIndex())
 	}
@@ -33,7 +34,7 @@ func (c *Client) noteCtids(p *plans.Plan, state raftlog.Index) {
 // A row that the transaction has locked already is the one that the client means.
 func (k *locking) checkCtids() error {
 	t := k.tx
-	if !k.portal.Plan.TakesCtid {
+	if !k.portal.Plan.TakesCtid || t.oneSnapshot() {
 		return nil
 	}
 	found := map[uint32][]int64{}
@@ -55,4 +56,20 @@ func (k *locking) checkCtids() error {
 		}
 	}
 	return nil
+}
+
+// noteRenumbered follows DDL that has given rows of a table other rowids. Where PostgreSQL rewrites the table, no client expects its ctids to last.
+func (t *Transaction) noteRenumbered(p *plans.Plan, table uint32) {
+	if _, shown := t.ctids[table]; shown && !slices.Contains(p.Refiled, table) {
+		t.renumbered = append(slices.Clip(t.renumbered), table)
+	}
+}
+
+// refuseOldCtids fails a statement that may search such a table by a ctid from before that DDL.
+func (t *Transaction) refuseOldCtids(p *plans.Plan) error {
+	if !p.TakesCtid || !slices.ContainsFunc(t.renumbered, func(table uint32) bool { return slices.Contains(p.ReadsRelations, table) }) {
+		return nil
+	}
+	return pgerr.Unsupported("searching by ctid is not supported after the transaction's own DDL has changed the ctids that it has read").
+		WithHint("Find the row by a key, or use the ctid before that DDL.")
 }

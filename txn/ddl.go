@@ -208,6 +208,7 @@ func (d *definition) rewrite(ctx context.Context, s *ddl.Scan, rows *resultset.Q
 		return err
 	}
 	c := writebuffer.Change{Fields: append(into.Fields(s.Fields), into.Field(catalog.VersionColumn))}
+	renumbers := false
 	err = drain(ctx, rows, func(row []types.Value) error {
 		c.RowID, c.Values = row[0].Int64(), append(append(c.Values[:0], row[1:]...), types.IntValue(t.RowVersion()))
 		if s.Final && table.RowID != descriptor.None {
@@ -218,8 +219,12 @@ func (d *definition) rewrite(ctx context.Context, s *ddl.Scan, rows *resultset.Q
 		} else if t.changes.Provisional(old, c.RowID) {
 			c.RowID = into.LastRowID() + 1
 		}
+		renumbers = renumbers || c.RowID != row[0].Int64()
 		return into.Insert(&c)
 	})
+	if renumbers {
+		t.noteRenumbered(d.Plan, old.OID)
+	}
 	if s.Final {
 		d.Rewritten = append(d.Rewritten, changeset.Rewritten{Table: table, Rows: into, Bytes: into.Bytes()})
 	}

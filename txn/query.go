@@ -97,7 +97,7 @@ func (t *Transaction) watching(ctx context.Context, s *state, work func() error)
 
 // query starts that of p on a view, which it takes over.
 func (t *Transaction) query(ctx context.Context, p *Portal, v view, host exec.Host) (*resultset.Query, error) {
-	if err := v.state.Resume(ctx); err != nil {
+	if err := cmp.Or(t.refuseOldCtids(p.Plan), v.state.Resume(ctx)); err != nil {
 		v.release()
 		return nil, err
 	}

@@ -43,6 +43,8 @@ type undoable struct {
 	local *local.State
 	// created are the temporary tables with ON COMMIT, in the order of their creation.
 	created []plan.OnCommit
+	// renumbered are the tables whose ctids the client has read before DDL changed them.
+	renumbered []uint32
 }
 
 // mark returns how far the transaction is.
