@@ -156,12 +156,13 @@ func TestSerializableKeepsAllThatWasLearnt(t *testing.T) {
 	})
 }
 
-// A function in a query gives the transaction a newer state, since an outdated row is in its way. The query goes on with the old one.
+// A function in a query gives the transaction a newer state, since an outdated row is in its way. The query goes on with the old one,
+// and its other functions read the new one.
 func TestSerializableQueryThatIsOvertaken(t *testing.T) {
-	for _, c := range [][2]string{
-		{"SELECT n, take() FROM job", "COMMIT"},
-		{"SELECT n, take() FROM job", "PREPARE TRANSACTION 'x'"},
-		{"SELECT CASE x WHEN 1 THEN take() ELSE total() END FROM generate_series(1, 2) x", "COMMIT"},
+	for sql, want := range map[string]string{
+		"SELECT n, take() FROM job; COMMIT":                                                   "ERROR 40001",
+		"SELECT n, take() FROM job; PREPARE TRANSACTION 'x'":                                  "ERROR 40001",
+		"SELECT max(CASE x WHEN 1 THEN take() ELSE total() END) FROM generate_series(1, 2) x": "1",
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			n := sqltest.Start(t, 1).Nodes[0]
@@ -171,8 +172,7 @@ func TestSerializableQueryThatIsOvertaken(t *testing.T) {
 			conn := n.Connect()
 			must(t, conn, "BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO note SELECT; SELECT count(*) FROM job; SELECT FROM seat WHERE id > 5")
 			n.Query("UPDATE job SET n = 1; DELETE FROM seat")
-			must(t, conn, c[0])
-			sqltest.Expect(t, conn, c[1], "ERROR 40001")
+			sqltest.Expect(t, conn, sql, want)
 		})
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
@@ -56,4 +57,30 @@ func TestSnapshotLivesOnOneNode(t *testing.T) {
 	if want := "ERROR: cannot import a snapshot from a different node (SQLSTATE 0A000)"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
+}
+
+// The DDL of others does not make a query begin again.
+func TestQueryRunsOnceBesideDDL(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := sqltest.Start(t, 1).Nodes[0]
+		conn := n.Connect()
+		must(t, conn, "CREATE TABLE t AS SELECT 1; SET a.runs = 0")
+		answer := sqltest.Later(t, conn, "SELECT set_config('a.runs', (current_setting('a.runs')::int + 1)::text, false) || pg_sleep(60) FROM t")
+		n.Query("CREATE TABLE unrelated ()")
+		if runs := <-answer; runs != "1" {
+			t.Errorf("the query has run %s times", runs)
+		}
+	})
+}
+
+// DDL goes over the newest rows of its table, but its functions read the snapshot of the transaction.
+func TestFunctionsOfDDLReadTheSnapshot(t *testing.T) {
+	n := sqltest.Start(t, 1).Nodes[0]
+	conn := n.Connect()
+	must(t, conn, `CREATE TABLE rate AS SELECT 1 AS n; CREATE TABLE t AS SELECT 0 AS a;
+		CREATE FUNCTION plus_rate(int) RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1 + n FROM rate; END'`)
+	must(t, conn, "BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE rate")
+	n.Query("UPDATE rate SET n = 7")
+	must(t, conn, "ALTER TABLE t ADD b int DEFAULT plus_rate(0); ALTER TABLE t ALTER a TYPE int USING plus_rate(a); ALTER TABLE t ADD CHECK (plus_rate(a) < 5); COMMIT")
+	sqltest.Expect(t, conn, "SELECT (a, b) FROM t", "(1,1)")
 }

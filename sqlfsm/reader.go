@@ -65,8 +65,8 @@ func (s *Store) Read(ctx context.Context, look func(*sqlite.Conn) error) error {
 
 // Lease leases a connection without pinning a state: each statement on it sees
 // the newest state as it begins. Index and Schema are not set. A caller that
-// depends on the schema compares Store.SchemaVersion before the first step of
-// its statement and after it.
+// depends on the schema compares Store.SchemaVersion before its statement
+// pins a state, and afterwards.
 func (s *Store) Lease(ctx context.Context) (*Reader, error) {
 	r, err := s.borrow(ctx)
 	if err != nil {

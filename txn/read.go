@@ -62,7 +62,7 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 	case way == readOwn:
 		return c.tx.readOwn(ctx, p)
 	case runsOnce(p.Plan), p.Cursor && p.Plan.NamesCtid && way == readNewest: // WHERE CURRENT OF has to know the state of such a cursor.
-		return c.readOnce(ctx, p, way)
+		return c.readCalling(ctx, p, way)
 	}
 	if in := p.Plan.Interest(p.Params); way == readNewest && c.asked == askAlways && in.Tables != 0 {
 		if err := c.reach(ctx, in); err != nil {
@@ -105,10 +105,14 @@ func (c *Client) readPinned(ctx context.Context, p *Portal) error {
 
 func (t *Transaction) readPinnedView(ctx context.Context, p *Portal) error {
 	v := t.open[slices.IndexFunc(t.open, func(q openQuery) bool { return q.Query == t.pinned })].view
-	if t.validates(p.Plan) {
-		t.reads.addOf(v.state, &read{plan: p.Plan, tables: replicatedAmong(p.Plan, p.Plan.ReadsRelations)})
+	s := v.state
+	if t.hasSnapshot() { // The calling query may have another state: DDL goes over the newest rows.
+		s = t.state
 	}
-	if v.state == t.state && t.oneSnapshot() {
+	if t.validates(p.Plan) {
+		t.reads.add(&read{plan: p.Plan, tables: replicatedAmong(p.Plan, p.Plan.ReadsRelations)})
+	}
+	if t.hasSnapshot() {
 		if err := t.kept.plan(ctx, p); err != nil {
 			return err
 		}
@@ -116,7 +120,7 @@ func (t *Transaction) readPinnedView(ctx context.Context, p *Portal) error {
 			return err
 		}
 	}
-	_, err := t.resumable(ctx, p, t.viewAt(v.state, p.Plan.Catalog, v.at.clone()))
+	_, err := t.resumable(ctx, p, t.viewAt(s, p.Plan.Catalog, v.at.clone()))
 	return err
 }
 
@@ -130,49 +134,39 @@ func (t *Transaction) readLocked(ctx context.Context, p *Portal) error {
 	return t.readOwn(ctx, p)
 }
 
-// readNewest starts a query on the newest state.
+// readNewest starts a query on the newest state. The query itself pins that state, which costs least. If the schema has changed by then, the
+// query takes a state first, and is planned for that one.
 func (c *Client) readNewest(ctx context.Context, p *Portal) error {
-	for range replansMax {
-		done, err := c.tryNewest(ctx, p)
-		if done || err != nil {
-			return err
-		}
-	}
-	return errSchemaUnstable()
-}
-
-// tryNewest starts a query on the newest state: the statement itself pins it
-// at its first step. done is false when the schema changed around that step
-// and the plan may not fit the state.
-func (c *Client) tryNewest(ctx context.Context, p *Portal) (done bool, err error) {
 	cat, err := c.node.Catalogs.Newest(ctx)
 	if err != nil {
-		return false, err
+		return err
 	}
 	if err := c.Refresh(ctx, p, cat); err != nil {
-		return false, err
+		return err
 	}
 	reader, err := c.node.Store.Newest(ctx)
 	if err != nil {
-		return false, err
+		return err
 	}
+	release := reader.Release
 	rows, err := c.openOn(ctx, p, reader)
-	if err != nil {
-		reader.Release()
-		return uint64(c.node.Store.SchemaVersion()) == cat.Version, err
+	if err == nil {
+		rows.Closed, release = release, rows.Close
+		err = reader.Err(rows.Execution().Pin())
 	}
-	rows.Closed = reader.Release
-	err = rows.First()
 	if uint64(c.node.Store.SchemaVersion()) != cat.Version {
-		rows.Close()
-		return false, nil
+		release()
+		return c.readOnOwnState(ctx, p)
+	}
+	if err == nil {
+		err = rows.First()
 	}
 	if err != nil {
-		rows.Close()
-		return false, err
+		release()
+		return err
 	}
 	p.Rows = rows
-	return true, nil
+	return nil
 }
 
 func errSchemaUnstable() error {
@@ -189,16 +183,15 @@ func (t *Transaction) readOwn(ctx context.Context, p *Portal) error {
 	return err
 }
 
-// readOnce starts a query that calls functions which must not run twice, as one on the newest state may
-// when the schema changes around its first step. One that reads no table needs no snapshot, and pins none
+// readCalling starts a query whose functions may wait, or may read on its state. One that reads no table needs no snapshot, and pins none
 // while it waits for an advisory lock.
-func (c *Client) readOnce(ctx context.Context, p *Portal, way way) error {
+func (c *Client) readCalling(ctx context.Context, p *Portal, way way) error {
 	if !p.Plan.UsesSchema() && (way != readSnapshot || c.tx.comparesReads()) { // any query takes the snapshot of REPEATABLE READ
 		reader, err := c.node.Store.Lease(ctx)
 		if err != nil {
 			return err
 		}
-		return c.openOnce(ctx, p, reader)
+		return c.openLeased(ctx, p, reader)
 	}
 	if way == readSnapshot {
 		return c.tx.readOwn(ctx, p)
@@ -206,6 +199,11 @@ func (c *Client) readOnce(ctx context.Context, p *Portal, way way) error {
 	if err := c.freshen(ctx); err != nil {
 		return err
 	}
+	return c.readOnOwnState(ctx, p)
+}
+
+// readOnOwnState takes the newest state, and starts a query that is planned for it.
+func (c *Client) readOnOwnState(ctx context.Context, p *Portal) error {
 	reader, err := c.node.Store.Reader(ctx)
 	if err != nil {
 		return err
@@ -218,11 +216,11 @@ func (c *Client) readOnce(ctx context.Context, p *Portal, way way) error {
 		reader.Release()
 		return err
 	}
-	return c.openOnce(ctx, p, reader)
+	return c.openLeased(ctx, p, reader)
 }
 
-// openOnce makes the rows of p, which release reader.
-func (c *Client) openOnce(ctx context.Context, p *Portal, reader *sqlfsm.Reader) error {
+// openLeased makes the rows of p, which release reader.
+func (c *Client) openLeased(ctx context.Context, p *Portal, reader *sqlfsm.Reader) error {
 	rows, err := c.openOn(ctx, p, reader)
 	if err != nil {
 		reader.Release()

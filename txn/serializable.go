@@ -119,14 +119,6 @@ func (rs *readSet) add(r *read) {
 	rs.bytes += fixedBytes + types.Footprint(r.params)
 }
 
-// addOf is add for a read of a state that the transaction may have left since.
-func (rs *readSet) addOf(s *state, r *read) {
-	rs.add(r)
-	if rs.tx.state != s && rs.tx.node.Store.Changed(r.tables, s.Index) {
-		rs.overtaken = r.plan
-	}
-}
-
 // noteChecks comes before each statement that writes.
 func (rs *readSet) noteChecks(p *plans.Plan) {
 	if !rs.mayOutliveLocks() {
@@ -261,7 +253,10 @@ func (rs *readSet) begin(p *Portal, rows *resultset.Query, w Writing, seen *witn
 		switch {
 		case early:
 		case r.done && !(byKey && seen.shown), showsData(failure):
-			rs.addOf(state, r)
+			rs.add(r)
+			if rs.tx.state != state && rs.tx.node.Store.Changed(r.tables, state.Index) {
+				rs.overtaken = p.Plan
+			}
 		default:
 			r.at.release()
 		}

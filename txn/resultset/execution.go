@@ -30,15 +30,24 @@ func NewExecution(query *planner.Query, source Source, params []types.Value, hos
 	return &Execution{query: query, source: source, params: types.CloneRow(params), host: host, tell: tell}
 }
 
-// Step computes the next row. The first step pins the state that the query sees.
+// Pin fixes the state that the query sees, unless that has been done.
+func (e *Execution) Pin() error {
+	if e.run != nil {
+		return nil
+	}
+	snapshot, err := e.begin()
+	if err != nil {
+		return err
+	}
+	e.run = e.query.Start(snapshot, e.source.Env, e.params)
+	e.run.Host = e.host
+	return nil
+}
+
+// Step computes the next row.
 func (e *Execution) Step() (more bool, err error) {
-	if e.run == nil {
-		snapshot, err := e.begin()
-		if err != nil {
-			return false, err
-		}
-		e.run = e.query.Start(snapshot, e.source.Env, e.params)
-		e.run.Host = e.host
+	if err := e.Pin(); err != nil {
+		return false, err
 	}
 	if e.wanted >= 0 {
 		e.run.Wanted, e.wanted = e.wanted, -1

@@ -70,7 +70,7 @@ func (q *Query) Watch(ctx context.Context) {
 // Unwatch ends Watch.
 func (q *Query) Unwatch() { q.watcher.End() }
 
-// First makes the first step, which pins the state that the statement sees.
+// First computes the first row ahead of Next.
 func (q *Query) First() error {
 	q.Watch(q.ctx)
 	defer q.Unwatch()
