@@ -165,7 +165,7 @@ func TestLargeWorkWaitsForASlowFollower(t *testing.T) {
 	})
 }
 
-// interrupt runs a statement that sends keys or rows ahead, with a fault when a node has so many of them. done is a query
+// interrupt runs a statement that sends keys or rows ahead, with a fault when the leader has so many of them. done is a query
 // that gives 1 if the statement has happened, else 0. Another client calls write again and again.
 func (c *cluster) interrupt(random *rand.Rand, sql string, fault, keys int, done string, write func(*pgconn.PgConn)) {
 	leader, home := c.leader(), c.members[random.IntN(nodes)]
@@ -184,7 +184,7 @@ func (c *cluster) interrupt(random *rand.Rand, sql string, fault, keys int, done
 			time.Sleep(20 * time.Millisecond)
 		}
 	})
-	for !isClosed(ended) && home.builtKeys() < keys {
+	for !isClosed(ended) && leader.builtKeys() < keys { // A follower may apply the last pieces together with the entry.
 		time.Sleep(time.Millisecond)
 	}
 	if isClosed(ended) {
