@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-	"time"
 
 	"polyreme/raftlog/durable"
 )
@@ -160,9 +159,7 @@ func (s *segmentFiles) Delete(dir, name string) error {
 		if earlier != nil {
 			<-earlier
 		}
-		began := time.Now()
-		_ = os.Remove(filepath.Join(dir, name))
-		time.Sleep(time.Since(began)) // A disk that is told of free blocks does nothing else, so the syncs of the log get half of its time.
+		_ = durable.Remove(filepath.Join(dir, name))
 	}()
 	return nil
 }

@@ -58,3 +58,11 @@ func Shorten(from, to int64, truncate func(length int64) error) error {
 		time.Sleep(time.Since(began))
 	}
 }
+
+// Remove removes one of many files, and then leaves the disk to others for as long as that has taken.
+func Remove(path string) error {
+	began := time.Now()
+	err := os.Remove(path)
+	time.Sleep(time.Since(began))
+	return err
+}
