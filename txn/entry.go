@@ -62,6 +62,9 @@ func (cm *committer) proposeUnderLocks(ctx context.Context) (result raftlog.Resu
 		if !kept {
 			break
 		}
+		if _, kept := t.weakLocks.Standing(); !kept { // The node was cut off while an optimistic attempt waited for its state.
+			return result, errRefused
+		}
 		overflow := &bulk.Overflow{Sender: t.sender(), Format: t.node.Store.Version(), NewBuild: t.newBuild}
 		e, err := cm.entry(ctx, overflow)
 		if err != nil {
