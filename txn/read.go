@@ -152,7 +152,7 @@ func (c *Client) readNewest(ctx context.Context, p *Portal) error {
 	rows, err := c.openOn(ctx, p, reader)
 	if err == nil {
 		rows.Closed, release = release, rows.Close
-		err = reader.Err(rows.Execution().Pin())
+		err = rows.Pin()
 	}
 	if uint64(c.node.Store.SchemaVersion()) != cat.Version {
 		release()

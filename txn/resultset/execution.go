@@ -30,8 +30,8 @@ func NewExecution(query *planner.Query, source Source, params []types.Value, hos
 	return &Execution{query: query, source: source, params: types.CloneRow(params), host: host, tell: tell}
 }
 
-// Pin fixes the state that the query sees, unless that has been done.
-func (e *Execution) Pin() error {
+// pin fixes the state that the query sees, unless that has been done.
+func (e *Execution) pin() error {
 	if e.run != nil {
 		return nil
 	}
@@ -46,7 +46,7 @@ func (e *Execution) Pin() error {
 
 // Step computes the next row.
 func (e *Execution) Step() (more bool, err error) {
-	if err := e.Pin(); err != nil {
+	if err := e.pin(); err != nil {
 		return false, err
 	}
 	if e.wanted >= 0 {

@@ -70,6 +70,13 @@ func (q *Query) Watch(ctx context.Context) {
 // Unwatch ends Watch.
 func (q *Query) Unwatch() { q.watcher.End() }
 
+// Pin fixes the state that the query sees. It fails if the query has been canceled.
+func (q *Query) Pin() error {
+	q.Watch(q.ctx)
+	defer q.Unwatch()
+	return q.failure(q.stmt.pin())
+}
+
 // First computes the first row ahead of Next.
 func (q *Query) First() error {
 	q.Watch(q.ctx)
