@@ -127,7 +127,7 @@ func (t *Transaction) Abandon(name string) {
 }
 
 // RollbackTo is ROLLBACK TO SAVEPOINT.
-func (t *Transaction) RollbackTo(name string) error {
+func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 	at, err := t.find(name)
 	if err != nil {
 		return err
@@ -154,8 +154,8 @@ func (t *Transaction) RollbackTo(name string) error {
 	}
 	t.undoable, t.Deferred.State, t.ReadOnly = to.undoable, to.events, to.readOnly
 	t.Use(to.settings, to.base)
-	t.reads.keep(&to, written)
-	return nil
+	t.reads.keep(ctx, &to, written)
+	return context.Cause(ctx)
 }
 
 // CockroachDB's protocol for clients that retry, and its libraries', is a savepoint

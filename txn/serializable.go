@@ -119,17 +119,31 @@ func (rs *readSet) add(r *read) {
 	rs.bytes += fixedBytes + types.Footprint(r.params)
 }
 
-// noteChecks comes before each statement that writes.
-func (rs *readSet) noteChecks(p *plans.Plan) {
+// noteChecks follows each statement that writes.
+func (rs *readSet) noteChecks(p *plans.Plan, failure error) {
 	if !rs.mayOutliveLocks() {
 		return
 	}
 	if rs.checks++; rs.checked == nil {
 		rs.checked = map[uint32]check{}
 	}
-	for _, table := range replicatedAmong(p, p.CheckedTables()) {
+	for _, table := range replicatedAmong(p, p.CheckedTables(failure != nil && pgerr.Code(failure) == pgerr.ForeignKeyViolation)) {
 		rs.checked[table] = check{p, rs.checks}
 	}
+}
+
+// expectParents has the log find it if a row is gone that a foreign key has locked, in case ROLLBACK TO ends that lock.
+func (rs *readSet) expectParents(ctx context.Context, locked []locks.Item) error {
+	t := rs.tx
+	if !rs.mayOutliveLocks() || t.current == nil {
+		return nil
+	}
+	other := func(it locks.Item) bool { return it.Mode != locks.ForKeyShare || it.Key.Scope != locks.OneRow }
+	parents := slices.DeleteFunc(slices.Clone(locked), other)
+	if len(parents) == 0 {
+		return nil
+	}
+	return t.expectRows(ctx, t.current.plan, parents, true) // A parent that is gone already fails the statement, and not the COMMIT.
 }
 
 // mayOutliveLocks tells whether what a SERIALIZABLE transaction reads now may have to stay the same after ROLLBACK TO has ended its locks.
@@ -252,7 +266,7 @@ func (rs *readSet) begin(p *Portal, rows *resultset.Query, w Writing, seen *witn
 		r.digest, r.done = seen.hash.Sum64(), failure == nil
 		switch {
 		case early:
-		case r.done && !(byKey && seen.shown), showsData(failure):
+		case (r.done || showsData(failure)) && !(byKey && seen.shown):
 			rs.add(r)
 			if rs.tx.state != state && rs.tx.node.Store.Changed(r.tables, state.Index) {
 				rs.overtaken = p.Plan
@@ -392,8 +406,9 @@ func (rs *readSet) recheckOnNewest(ctx context.Context) error {
 }
 
 // keep follows ROLLBACK TO, which has undone the writes to some tables. The client knows what was read since the savepoint, whatever became of
-// these writes. A query that may have seen them cannot run again, and so its tables must stay unchanged.
-func (rs *readSet) keep(to *mark, undone []uint32) {
+// these writes. A query of one table that may have seen them gets the digest that it has without them. In a join they may have chosen the rows of
+// the other tables, and so all its tables must stay unchanged.
+func (rs *readSet) keep(ctx context.Context, to *mark, undone []uint32) {
 	t := rs.tx
 	for _, r := range rs.list[min(to.reads, len(rs.list)):] {
 		if t.changes.Use(r.plan, r.tables); r.query == nil {
@@ -404,8 +419,13 @@ func (rs *readSet) keep(to *mark, undone []uint32) {
 			slices.ContainsFunc(r.plan.ReadsRelations, func(table uint32) bool { return slices.Contains(undone, table) })
 		r.at.release()
 		r.at = t.progress()
-		if sawUndone || !sameSchema && (r.plan.Private || r.plan.NeedsLocal()) || !r.done {
+		if sawUndone && len(r.plan.ReadsRelations) > 1 || !sameSchema && (r.plan.Private || r.plan.NeedsLocal()) || !r.done {
 			r.query = nil
+		} else if sawUndone {
+			var err error
+			if r.digest, err = rs.rerun(ctx, r, t.state); err != nil {
+				r.query = nil
+			}
 		}
 	}
 	for _, table := range slices.Sorted(maps.Keys(rs.checked)) {

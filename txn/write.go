@@ -140,7 +140,7 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 		return result, err
 	}
 	defer t.reads.startIdleTimer()
-	t.reads.noteChecks(p.Plan)
+	defer func() { t.reads.noteChecks(p.Plan, err) }()
 	if err := t.prepareLocks(ctx, p.Plan); err != nil {
 		return result, err
 	}

@@ -129,6 +129,8 @@ func (h *writerHost) Lock(ctx context.Context, r locks.Request) (g locks.Grant, 
 	inPartition := func(it locks.Item) bool { return isPartition(t.node.Catalogs.Last(), it.Key.Relation) }
 	if err == nil && g.Moved && !upserts && !slices.ContainsFunc(r.Items, changesOnly) && slices.ContainsFunc(r.Items, inPartition) {
 		return g, errMovedPartition()
+	} else if err == nil {
+		err = t.reads.expectParents(ctx, r.Items)
 	}
 	return g, err
 }

@@ -182,7 +182,7 @@ func (it *modifyTable) turn() {
 		copy(it.new, it.old)
 	}
 	if it.assign(action, it.new); it.r.Witness != nil {
-		it.r.Witness([]types.Value{types.IntValue(int64(action.Change)), types.IntValue(int64(old.Table)), types.IntValue(old.RowID), old.Version})
+		it.r.Witness([]types.Value{types.IntValue(int64(action.Change)), types.IntValue(int64(old.Table)), types.IntValue(old.RowID)})
 		it.r.Witness(old.Values)
 		it.r.Witness(it.new)
 	}
