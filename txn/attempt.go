@@ -108,6 +108,15 @@ func (t *Transaction) commitHeld(ctx context.Context) error {
 
 func (a *attempt) isOptimistic() bool { return a.guard >= byConditions }
 
+// hasLostWeakLocks tells whether the node was cut off while an optimistic attempt waited for its state, and a block may have got its rows.
+func (a *attempt) hasLostWeakLocks() bool {
+	if !a.isOptimistic() {
+		return false
+	}
+	_, kept := a.tx.weakLocks.Standing()
+	return !kept
+}
+
 // some tells whether the plan of one of the writes meets a condition.
 func (a *attempt) some(meets func(*plans.Plan) bool) bool {
 	return slices.ContainsFunc(a.writes, func(w heldWrite) bool { return meets(w.portal.Plan) })

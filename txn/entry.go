@@ -62,7 +62,7 @@ func (cm *committer) proposeUnderLocks(ctx context.Context) (result raftlog.Resu
 		if !kept {
 			break
 		}
-		if _, kept := t.weakLocks.Standing(); !kept { // The node was cut off while an optimistic attempt waited for its state.
+		if t.attempt.hasLostWeakLocks() {
 			return result, errRefused
 		}
 		overflow := &bulk.Overflow{Sender: t.sender(), Format: t.node.Store.Version(), NewBuild: t.newBuild}
