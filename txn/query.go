@@ -97,7 +97,11 @@ func (t *Transaction) watching(ctx context.Context, s *state, work func() error)
 
 // query starts that of p on a view, which it takes over.
 func (t *Transaction) query(ctx context.Context, p *Portal, v view, host exec.Host) (*resultset.Query, error) {
-	if err := cmp.Or(t.refuseOldCtids(p.Plan), v.state.Resume(ctx)); err != nil {
+	err := t.refuseOldCtids(p.Plan)
+	if err == nil {
+		err = v.state.Resume(ctx)
+	}
+	if err != nil {
 		v.release()
 		return nil, err
 	}
