@@ -434,7 +434,7 @@ func (h *functionHost) Within(ctx context.Context, f func() error) (err error) {
 		h.logInternal(pgerr.From(err))
 	}
 	h.cursors.dropFragile()
-	if failure := tx.RollbackTo(ctx, name); failure != nil {
+	if failure := tx.RollbackTo(name); failure != nil {
 		return failure
 	}
 	h.cursors.drop(tx.Savepoints() - 1)

@@ -119,7 +119,7 @@ func (s *Session) savepoint(ctx context.Context, t *ast.TransactionStmt, r *pgwi
 		r.CommandComplete("RELEASE")
 	default:
 		s.cursors.dropFragile()
-		if err := tx.RollbackTo(ctx, t.Name); err != nil {
+		if err := tx.RollbackTo(t.Name); err != nil {
 			return err
 		}
 		s.cursors.drop(tx.Savepoints() - 1)

@@ -45,7 +45,7 @@
 // whole (replace.go), and of other tables the changed rows (patch.go). Both travel by package bulk, as the keys of new indexes do.
 //
 // Above READ COMMITTED the first state stays, and is seen through the newest schema (adopt.go). SERIALIZABLE adds that all that was
-// read must be unchanged at COMMIT (serializable.go).
+// read must be unchanged at COMMIT (serializable.go), also what was read before ROLLBACK TO (undone.go).
 //
 // The rows of temporary tables are in a buffer of the session, which the log never gets (local.go).
 //

@@ -30,6 +30,9 @@ func (t *Transaction) CheckKeys(ctx context.Context, k *plan.Reference, keys [][
 		return 0, err
 	}
 	sound, err = w.Check(ctx, checkOf(k), keys)
+	if err == nil && sound < len(keys) && t.comparesReads() {
+		t.reads.addViolated(w.Searches(checkOf(k)))
+	}
 	return sound, asConflict(err)
 }
 

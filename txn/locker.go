@@ -438,15 +438,14 @@ func (t *Transaction) keepLocked(ctx context.Context, p *Portal, rows []rowlocks
 			return err
 		}
 	}
-	mayBeUndone := (p.Plan.Bounded || p.Plan.Rival) && t.reads.mayOutliveLocks() // Its query is not among the reads.
-	kept := rowlocks.ItemsOf(slices.DeleteFunc(slices.Clone(rows), func(row rowlocks.Row) bool { return row.Changes && !mayBeUndone }))
+	kept := rowlocks.ItemsOf(slices.DeleteFunc(slices.Clone(rows), func(row rowlocks.Row) bool { return row.Changes }))
 	if len(kept) == 0 {
 		return nil
-	} else if t.changes.ExpectedBytes() > t.ledgerBytes() && !t.reads.mayOutliveLocks() {
+	} else if t.changes.ExpectedBytes() > t.ledgerBytes() {
 		t.commit.trustsLocks = true
 		return nil
 	}
-	return t.expectRows(ctx, p.Plan, kept, stale)
+	return t.expectRows(ctx, p.Plan, kept, rowlocks.WithVersion, stale)
 }
 
 // checkLocked fails if others have changed one of some rows since the one state of the transaction. That comes before a trigger sees them.
@@ -464,7 +463,7 @@ func (k *keptSnapshot) checkLocked(ctx context.Context, rows []rowlocks.Row) err
 }
 
 // expectRows has the log find it if some stored rows are not as they are now. stale tells that the state of the transaction may have older ones.
-func (t *Transaction) expectRows(ctx context.Context, p *plans.Plan, rows []locks.Item, stale bool) (err error) {
+func (t *Transaction) expectRows(ctx context.Context, p *plans.Plan, rows []locks.Item, what rowlocks.Compared, stale bool) (err error) {
 	s := t.state
 	if stale || t.oneSnapshot() && s.Schema != t.node.Store.SchemaVersion() {
 		if s, err = t.newestState(ctx); err != nil {
@@ -472,7 +471,7 @@ func (t *Transaction) expectRows(ctx context.Context, p *plans.Plan, rows []lock
 		}
 		defer s.release()
 	}
-	checks, tables := rowlocks.Checks(p, s.catalog, rows)
+	checks, tables := rowlocks.Checks(p, s.catalog, rows, what)
 	for i := 0; err == nil && i < len(checks); i++ {
 		x := changeset.Expectation{Operation: checks[i], Plan: p, Settings: t.settings, Tables: tables[i:][:1]}
 		if x.Expect, _, err = t.digest(ctx, s, &x); err == nil {

@@ -24,16 +24,16 @@ type savepoint struct {
 // mark is how far a transaction was.
 type mark struct {
 	undoable
-	changes       changeset.Mark
-	events        deferred.State
-	adopted       writebuffer.View // of its state
-	reads, checks int              // at SERIALIZABLE
-	locks         int              // of rows and tables
-	advisory      int              // requests for advisory locks
-	listens       int              // LISTEN and UNLISTEN
-	settings      *settings.State  // in force
-	base          *settings.State  // outside of SET LOCAL
-	readOnly      bool
+	changes  changeset.Mark
+	events   deferred.State
+	adopted  writebuffer.View // of its state
+	reads    int              // at SERIALIZABLE
+	locks    int              // of rows and tables
+	advisory int              // requests for advisory locks
+	listens  int              // LISTEN and UNLISTEN
+	settings *settings.State  // in force
+	base     *settings.State  // outside of SET LOCAL
+	readOnly bool
 }
 
 // undoable is what ROLLBACK TO takes back by an assignment. A copy stays as it is.
@@ -50,7 +50,7 @@ type undoable struct {
 // mark returns how far the transaction is.
 func (t *Transaction) mark() mark {
 	m := mark{
-		undoable: t.undoable, changes: t.changes.Mark(), reads: len(t.reads.list), checks: t.reads.checks, locks: len(t.locks.Items()), advisory: len(t.advisoryLocks),
+		undoable: t.undoable, changes: t.changes.Mark(), reads: len(t.reads.list), locks: len(t.locks.Items()), advisory: len(t.advisoryLocks),
 		events: t.Deferred.State, listens: len(t.listens), settings: t.settings, base: t.base, readOnly: t.ReadOnly,
 	}
 	if t.state != nil {
@@ -127,7 +127,7 @@ func (t *Transaction) Abandon(name string) {
 }
 
 // RollbackTo is ROLLBACK TO SAVEPOINT.
-func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
+func (t *Transaction) RollbackTo(name string) error {
 	at, err := t.find(name)
 	if err != nil {
 		return err
@@ -147,15 +147,15 @@ func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 		t.state.adopted.RollbackTo(to.adopted)
 	}
 	t.releaseAdvisory(to.advisory)
-	t.locks.Cut(to.locks)
+	t.unlockSince(&to)
 	t.listens = t.listens[:to.listens]
 	if t.phase == Failed {
 		t.phase = Explicit
 	}
 	t.undoable, t.Deferred.State, t.ReadOnly = to.undoable, to.events, to.readOnly
 	t.Use(to.settings, to.base)
-	t.reads.keep(ctx, &to, written)
-	return context.Cause(ctx)
+	t.reads.keep(&to, written)
+	return nil
 }
 
 // CockroachDB's protocol for clients that retry, and its libraries', is a savepoint

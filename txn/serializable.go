@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"hash/maphash"
-	"maps"
 	"slices"
 	"time"
 
@@ -56,16 +55,7 @@ type readSet struct {
 	shown bool               // the client has seen rows that are not compared: the state stays
 	// overtaken is a query whose functions have taken a newer state, in which its tables are others. The transaction cannot commit a write.
 	overtaken *plans.Plan
-	// checked has the tables that foreign keys and DDL have searched within a savepoint. Locks keep what these have found, but only until ROLLBACK TO.
-	checked map[uint32]check
-	checks  int
-	asleep  *time.Timer // lets them go while the client does nothing; nil while it does
-}
-
-// check is the last statement that has searched a table in that way. number is readSet.checks after it.
-type check struct {
-	plan   *plans.Plan
-	number int
+	asleep    *time.Timer // lets them go while the client does nothing; nil while it does
 }
 
 // read is a query whose result has to be the same at COMMIT.
@@ -82,6 +72,8 @@ type read struct {
 	// at are the changes that it has seen, and draws has what it has drawn from sequences, or is nil.
 	at    progress
 	draws *execution
+	// sawUndone tells that ROLLBACK TO has undone some of these changes, so that the query cannot give the same result again (undone.go).
+	sawUndone bool
 
 	// digest is that of its rows, or of those that it has given its writer. It is complete once done is set.
 	digest uint64
@@ -117,39 +109,6 @@ func (rs *readSet) add(r *read) {
 	}
 	rs.list = append(rs.list, r)
 	rs.bytes += fixedBytes + types.Footprint(r.params)
-}
-
-// noteChecks follows each statement that writes.
-func (rs *readSet) noteChecks(p *plans.Plan, failure error) {
-	if !rs.mayOutliveLocks() {
-		return
-	}
-	if rs.checks++; rs.checked == nil {
-		rs.checked = map[uint32]check{}
-	}
-	for _, table := range replicatedAmong(p, p.CheckedTables(failure != nil && pgerr.Code(failure) == pgerr.ForeignKeyViolation)) {
-		rs.checked[table] = check{p, rs.checks}
-	}
-}
-
-// expectParents has the log find it if a row is gone that a foreign key has locked, in case ROLLBACK TO ends that lock.
-func (rs *readSet) expectParents(ctx context.Context, locked []locks.Item) error {
-	t := rs.tx
-	if !rs.mayOutliveLocks() || t.current == nil {
-		return nil
-	}
-	other := func(it locks.Item) bool { return it.Mode != locks.ForKeyShare || it.Key.Scope != locks.OneRow }
-	parents := slices.DeleteFunc(slices.Clone(locked), other)
-	if len(parents) == 0 {
-		return nil
-	}
-	return t.expectRows(ctx, t.current.plan, parents, true) // A parent that is gone already fails the statement, and not the COMMIT.
-}
-
-// mayOutliveLocks tells whether what a SERIALIZABLE transaction reads now may have to stay the same after ROLLBACK TO has ended its locks.
-func (rs *readSet) mayOutliveLocks() bool {
-	t := rs.tx
-	return t.comparesReads() && (len(t.savepoints) > 1 || len(t.savepoints) == 1 && !t.restarts())
 }
 
 // cut forgets all but the first n.
@@ -329,8 +288,8 @@ func (rs *readSet) end() {
 	}
 }
 
-// rerun runs a query again on a state, without locks and without writes, and returns its digest.
-func (rs *readSet) rerun(ctx context.Context, r *read, s *state) (digest uint64, err error) {
+// sameRows runs a query again on a state, without locks and without writes, and tells whether it has the same digest.
+func (rs *readSet) sameRows(ctx context.Context, r *read, s *state) (same bool, err error) {
 	t := rs.tx
 	defer func(now *settings.State, began int64) { t.settings, t.began = now, began }(t.settings, t.began)
 	t.settings, t.began = r.settings, r.began
@@ -339,7 +298,7 @@ func (rs *readSet) rerun(ctx context.Context, r *read, s *state) (digest uint64,
 	}
 	seen, left := newWitness(), r.rows
 	if r.stopped && left == 0 {
-		return seen.hash.Sum64(), nil
+		return true, nil
 	}
 	p := &Portal{Plan: r.plan, Params: r.params, Planned: r.query, rerun: true}
 	host := exec.Host{Witness: seen.see}
@@ -353,7 +312,7 @@ func (rs *readSet) rerun(ctx context.Context, r *read, s *state) (digest uint64,
 		}
 		return nil
 	})
-	return seen.hash.Sum64(), err
+	return seen.hash.Sum64() == r.digest, err
 }
 
 // runsOnce tells whether a statement calls functions that must not run a second time.
@@ -379,8 +338,12 @@ func (rs *readSet) recheck(ctx context.Context, newer *state) error {
 		} else if r.query == nil || !r.done {
 			return rowlocks.ErrReadChanged(r.plan)
 		}
-		digest, err := rs.rerun(ctx, r, newer)
-		if err := sameResult(r.plan, digest == r.digest, err); err != nil {
+		compare := rs.sameRows
+		if r.sawUndone {
+			compare = rs.sameSearches
+		}
+		same, err := compare(ctx, r, newer)
+		if err := sameResult(r.plan, same, err); err != nil {
 			return err
 		}
 	}
@@ -403,36 +366,6 @@ func (rs *readSet) recheckOnNewest(ctx context.Context) error {
 	}
 	defer newest.release()
 	return rs.recheck(ctx, newest)
-}
-
-// keep follows ROLLBACK TO, which has undone the writes to some tables. The client knows what was read since the savepoint, whatever became of
-// these writes. A query of one table that may have seen them gets the digest that it has without them. In a join they may have chosen the rows of
-// the other tables, and so all its tables must stay unchanged.
-func (rs *readSet) keep(ctx context.Context, to *mark, undone []uint32) {
-	t := rs.tx
-	for _, r := range rs.list[min(to.reads, len(rs.list)):] {
-		if t.changes.Use(r.plan, r.tables); r.query == nil {
-			continue
-		}
-		sameSchema := len(r.at.ddl.Statements) == len(t.changes.Statements) && r.at.ddl.Local.Relations() == t.local.Relations()
-		sawUndone := to.changes.Before(r.at.rows, r.at.local) &&
-			slices.ContainsFunc(r.plan.ReadsRelations, func(table uint32) bool { return slices.Contains(undone, table) })
-		r.at.release()
-		r.at = t.progress()
-		if sawUndone && len(r.plan.ReadsRelations) > 1 || !sameSchema && (r.plan.Private || r.plan.NeedsLocal()) || !r.done {
-			r.query = nil
-		} else if sawUndone {
-			var err error
-			if r.digest, err = rs.rerun(ctx, r, t.state); err != nil {
-				r.query = nil
-			}
-		}
-	}
-	for _, table := range slices.Sorted(maps.Keys(rs.checked)) {
-		if c := rs.checked[table]; c.number > to.checks && t.state != nil {
-			rs.add(&read{plan: c.plan, tables: []uint32{table}})
-		}
-	}
 }
 
 // check brings a transaction that is about to commit to a state after which the tables that it has

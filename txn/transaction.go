@@ -170,7 +170,7 @@ func (c *Client) Fail() {
 		t.releaseAdvisory(0)
 	default:
 		t.releaseAdvisory(t.savepoints[n-1].mark.advisory)
-		t.locks.Cut(t.savepoints[n-1].mark.locks)
+		t.unlockSince(&t.savepoints[n-1].mark)
 	}
 }
 

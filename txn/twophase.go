@@ -115,7 +115,7 @@ func (cm *committer) endWith(op raftlog.Operation) error {
 }
 
 // expectAll has the log find it if others change a row that a query of the transaction may have come to.
-func (rs *readSet) expectAll(ctx context.Context) (err error) {
+func (rs *readSet) expectAll(ctx context.Context) error {
 	t := rs.tx
 	for _, r := range rs.list {
 		for _, oid := range r.tables {
@@ -125,9 +125,8 @@ func (rs *readSet) expectAll(ctx context.Context) (err error) {
 			} else if !rs.isStoredAsPlanned(r.plan, oid) {
 				return errSchemaConflict()
 			}
-			x := changeset.Expectation{Operation: r.plan.Validated(rs.searchOf(ctx, r, table)), Plan: r.plan, Settings: cmp.Or(r.settings, t.settings), Tables: []uint32{oid}}
-			x.StepsMax = 0 // Its table bounds it.
-			if x.Expect, _, err = t.digest(ctx, t.state, &x); err != nil {
+			x, err := rs.searchOf(ctx, r, table)
+			if err != nil {
 				return err
 			}
 			t.changes.Expect(x)
@@ -136,12 +135,16 @@ func (rs *readSet) expectAll(ctx context.Context) (err error) {
 	return nil
 }
 
-// searchOf returns a query for all rows of a table that a query may have read, and its parameters.
-func (rs *readSet) searchOf(ctx context.Context, r *read, table *catalog.Relation) (sql string, params []types.Value) {
-	if p := r.plan; p.ForPart == 0 && p.ForCall == 0 && r.query != nil {
-		if st, err := rs.tx.PlanFor(ctx, p, &distribution.Facts{Searches: true}); err == nil && st.Searches[table.OID] != "" {
-			return st.Searches[table.OID], r.params
+// searchOf returns a query for all stored rows of a table that a query may have read, with its digest on the state of the transaction.
+func (rs *readSet) searchOf(ctx context.Context, r *read, table *catalog.Relation) (x changeset.Expectation, err error) {
+	t, p := rs.tx, r.plan
+	x = changeset.Expectation{Operation: p.Validated(plan.AllRows(table), nil), Plan: p, Settings: cmp.Or(r.settings, t.settings), Tables: []uint32{table.OID}}
+	if p.ForPart == 0 && p.ForCall == 0 && r.query != nil {
+		if st, err := t.PlanFor(ctx, p, &distribution.Facts{Searches: true}); err == nil && st.Searches[table.OID] != "" {
+			x.Operation = p.Validated(st.Searches[table.OID], r.params)
 		}
 	}
-	return plan.AllRows(table), nil
+	x.StepsMax = 0 // Its table bounds it.
+	x.Expect, _, err = t.digest(ctx, t.state, &x)
+	return x, err
 }

@@ -140,7 +140,6 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 		return result, err
 	}
 	defer t.reads.startIdleTimer()
-	defer func() { t.reads.noteChecks(p.Plan, err) }()
 	if err := t.prepareLocks(ctx, p.Plan); err != nil {
 		return result, err
 	}

@@ -129,8 +129,6 @@ func (h *writerHost) Lock(ctx context.Context, r locks.Request) (g locks.Grant, 
 	inPartition := func(it locks.Item) bool { return isPartition(t.node.Catalogs.Last(), it.Key.Relation) }
 	if err == nil && g.Moved && !upserts && !slices.ContainsFunc(r.Items, changesOnly) && slices.ContainsFunc(r.Items, inPartition) {
 		return g, errMovedPartition()
-	} else if err == nil {
-		err = t.reads.expectParents(ctx, r.Items)
 	}
 	return g, err
 }
@@ -190,5 +188,5 @@ func (h *writerHost) Append(ctx context.Context, b *tablewriter.Batch) error {
 	for i, place := range b.Kept {
 		kept[i] = locks.OnRow(table, place, locks.ForShare)
 	}
-	return t.expectRows(ctx, p.Plan, kept, false)
+	return t.expectRows(ctx, p.Plan, kept, rowlocks.WithVersion, false)
 }

@@ -368,6 +368,11 @@ func (p *Plan) Replanning(cat *catalog.Catalog) Circumstances {
 	return under
 }
 
+// Empty returns the plan of no statement, for work that needs only a catalog.
+func Empty(cat *catalog.Catalog) *Plan {
+	return &Plan{Statement: new(plan.Statement), Circumstances: Circumstances{Catalog: cat}}
+}
+
 // UnderWay returns the plan for a statement that has found its children and partitions.
 func (p *Plan) UnderWay() *Plan {
 	next := *p

@@ -194,23 +194,3 @@ func (p *Plan) DoesNothing() bool {
 func (p *Plan) OnlyQueries() bool {
 	return p.Modify == nil && (p.Kind == plan.Read || p.Kind == plan.Copy)
 }
-
-// CheckedTables returns the tables that DDL validates, or in which a write looks for children, and if asked those of its parents. Some may come several times.
-func (p *Plan) CheckedTables(parents bool) (tables []uint32) {
-	for _, s := range p.Work.Scans {
-		if p.Catalog.RelationByOID(s.Table.OID) != nil {
-			tables = append(tables, s.Table.OID)
-		}
-	}
-	for _, part := range p.parts {
-		if parents {
-			tables = append(tables, part.Parents...)
-		}
-		if part.Direct && (part.Effects.Has(effect.Deletes) || part.Effects.Has(effect.Updates) && len(part.Keys) > 0) {
-			for _, k := range p.Catalog.ReferencingForeignKeys(part.Target) {
-				tables = append(tables, k.Relation.OID)
-			}
-		}
-	}
-	return tables
-}

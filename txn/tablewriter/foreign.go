@@ -58,18 +58,15 @@ var errDangling = errors.New("a child lacks its parent")
 // Check returns how many of some keys come before the first that violates a foreign key. It locks their parents, or
 // waits for those who are deleting their children.
 func (w *Writer) Check(ctx context.Context, c Check, keys [][]types.Value) (sound int, err error) {
-	key := w.Keys.Find(c.Constraint)
-	if key == nil || len(keys) == 0 {
+	if w.Keys.Find(c.Constraint) == nil || len(keys) == 0 {
 		return len(keys), nil
 	}
-	tables := appendReferenced(nil, key)
 	if c.Referenced { // The transaction may have had the locks of the parents for long, so no grant tells of their children.
-		tables = []uint32{key.Children.Table.Relation.OID}
 		if err := w.Host.CatchUp(ctx); err != nil {
 			return 0, err
 		}
 	}
-	err = w.settle(ctx, tables, func(r *round) (err error) {
+	err = w.settle(ctx, w.Searches(c), func(r *round) (err error) {
 		sound, err = r.check(c, keys)
 		return err
 	})
@@ -77,6 +74,15 @@ func (w *Writer) Check(ctx context.Context, c Check, keys [][]types.Value) (soun
 		return sound, nil
 	}
 	return sound, err
+}
+
+// Searches returns the tables whose rows decide a check.
+func (w *Writer) Searches(c Check) []uint32 {
+	key := w.Keys.Find(c.Constraint)
+	if c.Referenced {
+		return []uint32{key.Children.Table.Relation.OID}
+	}
+	return appendReferenced(nil, key)
 }
 
 // Violates tells whether one of some keys violates a foreign key as the transaction sees it. It takes no lock.
