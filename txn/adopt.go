@@ -63,13 +63,15 @@ func (k *keptSnapshot) noteEmptied(ctx context.Context, n int) error {
 			slices.ContainsFunc(held[:n], func(earlier locks.Item) bool { return earlier.Key == it.Key }) {
 			continue
 		}
-		if err := t.state.Resume(ctx); err != nil {
+		err := t.watching(ctx, t.state, func() error {
+			refiled, err := rowlocks.Refiled(ctx, t.node.Store, t.state.Reader, table)
+			if refiled {
+				t.state.emptied = append(t.state.emptied, table)
+			}
 			return err
-		}
-		if refiled, err := rowlocks.Refiled(ctx, t.node.Store, t.state.Reader, table); err != nil {
+		})
+		if err != nil {
 			return err
-		} else if refiled {
-			t.state.emptied = append(t.state.emptied, table)
 		}
 	}
 	return nil

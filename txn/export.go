@@ -94,7 +94,7 @@ func (t *Transaction) export(ctx context.Context) (*export, error) {
 	var pin func(context.Context) (*sqlfsm.Reader, error)
 	switch {
 	case t.hasSnapshot():
-		if err := t.state.Resume(ctx); err != nil {
+		if err := t.ensureState(ctx); err != nil {
 			return nil, err
 		}
 		index, pin = t.state.Index, t.state.Clone

@@ -89,9 +89,10 @@ func (c *Client) CurrentSnapshot() (none types.Value, err error) {
 	case q != nil && q.Conn.InSnapshot():
 		s, err = sqlfsm.SnapshotOf(q.Conn)
 	case c.tx.hasSnapshot():
-		if err = c.tx.state.Resume(c.Running()); err == nil {
+		err = c.tx.watching(c.Running(), c.tx.state, func() (err error) {
 			s, err = sqlfsm.SnapshotOf(c.tx.state.Conn)
-		}
+			return err
+		})
 	default: // The query reads no table.
 		s, err = c.newestSnapshot(c.Running())
 	}

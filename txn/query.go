@@ -79,7 +79,7 @@ func (t *Transaction) readNewestRows(ctx context.Context, cat *catalog.Catalog, 
 	return t.read(ctx, s, cat, func(trees storage.Snapshot) error { return look(s, trees) })
 }
 
-// watching has the end of ctx interrupt some work on a state.
+// watching does some work on the connection of a state, which may have been parked. The end of ctx interrupts that work.
 func (t *Transaction) watching(ctx context.Context, s *state, work func() error) error {
 	if err := s.Resume(ctx); err != nil {
 		return err

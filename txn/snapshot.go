@@ -115,13 +115,14 @@ func (k *keptSnapshot) lacksRow(it locks.Item) bool {
 }
 
 // changedRows returns those of some locks whose rows others have changed since the one state of the transaction.
-func (k *keptSnapshot) changedRows(ctx context.Context, items []locks.Item) ([]locks.Item, error) {
+func (k *keptSnapshot) changedRows(ctx context.Context, items []locks.Item) (changed []locks.Item, err error) {
 	t := k.tx
 	if !t.hasSnapshot() {
 		return nil, nil
 	}
-	if err := t.state.Resume(ctx); err != nil {
-		return nil, err
-	}
-	return rowlocks.Differing(ctx, t.node.Store, t.state.Reader, t.state.catalog, slices.DeleteFunc(slices.Clone(items), k.lacksRow))
+	err = t.watching(ctx, t.state, func() (err error) {
+		changed, err = rowlocks.Differing(ctx, t.node.Store, t.state.Reader, t.state.catalog, slices.DeleteFunc(slices.Clone(items), k.lacksRow))
+		return err
+	})
+	return changed, err
 }

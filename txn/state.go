@@ -16,7 +16,8 @@ import (
 // At READ COMMITTED each statement has a snapshot of its own, as in PostgreSQL, and a transaction that waits for its client has none. The
 // statements of a function share one for as long as no table that they touch has changed in what was acknowledged before: the leader tells how
 // far that goes. A write by key waits only for changes of the schema and of privileges, since the locks of its rows tell the rest (bykey.go).
-// At the other levels the first snapshot stays (adopt.go). It is parked between statements, so whatever reads it has to resume it first.
+// At the other levels the first snapshot stays (adopt.go). It is parked between statements. A statement resumes it with
+// ensureState or its query, and all other work goes through watching.
 //
 // The changes of the transaction are in no snapshot, so taking a newer one costs the same however many they are.
 
