@@ -158,9 +158,6 @@ func (c *Client) readNewest(ctx context.Context, p *Portal) error {
 		release()
 		return c.readOnOwnState(ctx, p)
 	}
-	if err == nil {
-		err = rows.First()
-	}
 	if err != nil {
 		release()
 		return err

@@ -54,9 +54,7 @@ type Query struct {
 	current **Query                       // is this one while it computes a row
 	watcher *sqlite.Watcher
 	ctx     context.Context // of the client's statement that wants rows now
-	peeked  bool            // the first step was made; more is what it said
-	more    bool
-	done    bool // it has given its last row
+	done    bool            // it has given its last row
 }
 
 // Watch makes the end of ctx interrupt the rows until Unwatch.
@@ -75,18 +73,6 @@ func (q *Query) Pin() error {
 	q.Watch(q.ctx)
 	defer q.Unwatch()
 	return q.failure(q.stmt.pin())
-}
-
-// First computes the first row ahead of Next.
-func (q *Query) First() error {
-	q.Watch(q.ctx)
-	defer q.Unwatch()
-	more, err := q.step()
-	q.peeked, q.more = true, more
-	if err != nil {
-		return q.failure(err)
-	}
-	return nil
 }
 
 // InTransaction tells whether it reads a state of its transaction, with the changes of that.
@@ -119,10 +105,6 @@ func (q *Query) Again(params []types.Value) {
 func (q *Query) Next() (bool, error) {
 	if q.done {
 		return false, nil
-	}
-	if q.peeked {
-		q.peeked, q.done = false, !q.more
-		return q.more, nil
 	}
 	var err error
 	if q.Around != nil {
