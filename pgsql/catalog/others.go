@@ -19,22 +19,34 @@ type Others struct {
 func (c *Catalog) ChangedAfter(version uint64) Others {
 	others := Others{c.changedAfter(version), map[UniqueName]uint32{}, map[Need][]uint32{}}
 	for _, oid := range others.OIDs {
-		w, list := rowWriter{level: c.Level}, needList{cat: c, isLocal: func(uint32) bool { return false }}
+		w := rowWriter{level: c.Level}
 		w.object(c, oid)
-		if r := c.RelationByOID(oid); r != nil {
-			list.relation(r)
+		names, needs := c.namesAndNeeds(c, []uint32{oid}, w.rows)
+		for _, name := range names {
+			others.named[name] = oid
 		}
-		for i := range w.rows {
-			if name, named := c.uniqueName(&w.rows[i]); named {
-				others.named[name] = oid
-			}
-			list.needs = w.rows[i].appendNeeds(list.needs, nil)
-		}
-		for _, n := range list.sorted() {
+		for _, n := range needs {
 			others.needing[n] = append(others.needing[n], oid)
 		}
 	}
 	return others
+}
+
+// namesAndNeeds returns the names that some objects have by their rows, and what they need of the catalog base.
+func (c *Catalog) namesAndNeeds(base *Catalog, oids []uint32, rows []row) (names []UniqueName, _ []Need) {
+	list := needList{cat: base, isLocal: func(uint32) bool { return false }}
+	for _, oid := range oids {
+		if r := c.RelationByOID(oid); r != nil {
+			list.relation(r)
+		}
+	}
+	for i := range rows {
+		if name, named := c.uniqueName(&rows[i]); named {
+			names = append(names, name)
+		}
+		list.needs = rows[i].appendNeeds(list.needs, nil)
+	}
+	return names, list.sorted()
 }
 
 // suspects returns those that have one of some names, or need something that is dropped. It returns nil for none.
@@ -94,24 +106,18 @@ func (e *Edit) CheckBeside(others Others) error {
 		return nil
 	}
 	_, own := e.rows() // This edit or an earlier one may have changed the suspects too.
-	w, needs := rowWriter{level: next.Level, rows: own}, needList{cat: e.base, isLocal: func(uint32) bool { return false }}
+	w := rowWriter{level: next.Level, rows: own}
 	for _, oid := range suspects {
 		if _, isOwn := slices.BinarySearch(changed, oid); !isOwn {
 			w.object(e.base, oid)
 		}
-		if r := next.RelationByOID(oid); r != nil {
-			needs.relation(r)
-		}
 	}
-	given := map[UniqueName]bool{}
-	for i := range w.rows {
-		name, named := next.uniqueName(&w.rows[i])
-		if named && given[name] {
-			return ErrConflict
-		}
-		given[name], needs.needs = true, w.rows[i].appendNeeds(needs.needs, nil)
+	names, needs := next.namesAndNeeds(e.base, suspects, w.rows)
+	distinct := map[UniqueName]bool{}
+	for _, name := range names {
+		distinct[name] = true
 	}
-	if slices.ContainsFunc(needs.needs, dropped) {
+	if len(distinct) < len(names) || slices.ContainsFunc(needs, dropped) {
 		return ErrConflict
 	}
 	return nil
