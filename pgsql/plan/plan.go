@@ -150,6 +150,8 @@ type Writing struct {
 	Rekeys       bool     // it may take a key of columns away from a row that stays
 	DrawsFrom    []uint32 // sequences of nextval and setval, where constants name them
 	Parents      []uint32 // tables that it may make rows of the target refer to
+	// DrawnKeys are the unique indexes in which its new rows draw their keys.
+	DrawnKeys []uint32
 	// NamesDrawnKey tells that other statements draw one of the Keys. The leader hears of no lock for such a key.
 	NamesDrawnKey bool
 	// NamedRows is how many rows the text of a Bounded write names.

@@ -14,18 +14,20 @@ func (w *Writing) inserts(cat *catalog.Catalog, given func(*catalog.Column) bool
 		drawn := slices.ContainsFunc(ix.Columns, func(key catalog.IndexColumn) bool {
 			return key.Num != 0 && !given(w.target.ColumnByNum(key.Num)) && draws(w.target.ColumnByNum(key.Num))
 		})
-		if ix.Unique && !drawn {
-			w.gives(ix)
+		if ix.Unique && drawn {
+			w.DrawnKeys = with(w.DrawnKeys, ix.OID)
+		} else if ix.Unique {
+			w.gives(ix, given)
 		}
 	}
 	w.refers(cat, func(c *catalog.Column) bool { return given(c) || c.Default != "" })
 }
 
-// gives notes one such key.
-func (w *Writing) gives(ix *catalog.Index) {
+// gives notes one such key, of which the statement sets some columns.
+func (w *Writing) gives(ix *catalog.Index, sets func(*catalog.Column) bool) {
 	w.Keys = with(w.Keys, ix.OID)
 	w.NamesDrawnKey = w.NamesDrawnKey || slices.ContainsFunc(ix.Columns, func(key catalog.IndexColumn) bool {
-		return key.Num != 0 && draws(w.target.ColumnByNum(key.Num))
+		return key.Num != 0 && sets(w.target.ColumnByNum(key.Num)) && draws(w.target.ColumnByNum(key.Num))
 	})
 }
 
@@ -43,7 +45,7 @@ func (w *Writing) updates(cat *catalog.Catalog, sets func(*catalog.Column) bool)
 		}
 		column := slices.ContainsFunc(ix.Columns, func(key catalog.IndexColumn) bool { return key.Num != 0 && changes(w.target.ColumnByNum(key.Num)) })
 		if column || ix.Where != "" || slices.ContainsFunc(ix.Columns, func(key catalog.IndexColumn) bool { return key.Num == 0 }) {
-			w.gives(ix)
+			w.gives(ix, changes)
 			w.Rekeys = w.Rekeys || column
 		}
 	}

@@ -28,7 +28,7 @@ func optimisticLocks(part *plan.Statement, cat *catalog.Catalog) (items []locks.
 	if part.Effects.Has(effect.Updates|effect.Deletes) || len(part.Keys) > 0 { // An INSERT waits for the writer of a row with its key.
 		items = append(items, locks.OnAllRows(part.Target, locks.OptimisticWrite))
 	}
-	for _, index := range part.Keys {
+	for _, index := range slices.Concat(part.Keys, part.DrawnKeys) {
 		items = append(items, locks.OnAllRows(index, locks.OptimisticWrite))
 	}
 	for _, parent := range part.Parents {
