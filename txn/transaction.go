@@ -66,7 +66,9 @@ type Transaction struct {
 
 	// current is the statement that runs now, or nil. open are the queries that have not been closed.
 	current *execution
-	open    []openQuery
+	// ahead is nil unless the statement that runs may give up rows, and begin again.
+	ahead *lockedAhead
+	open  []openQuery
 	// unwritten has the rows that running statements hold back, the outermost first.
 	unwritten []*Unwritten
 

@@ -108,8 +108,16 @@ func (h *writerHost) CatchUp(ctx context.Context) error {
 	return err
 }
 
-// Lock implements tablewriter.Host. The request of a plain INSERT or of a check cannot be outdated, since it changes no row that it has found.
-func (h *writerHost) Lock(ctx context.Context, r locks.Request) (g locks.Grant, err error) {
+// Lock implements tablewriter.Host.
+func (h *writerHost) Lock(ctx context.Context, r locks.Request) (locks.Grant, error) {
+	if ahead := h.tx.ahead; ahead != nil && r.Wait == locks.Block {
+		return ahead.lock(ctx, h, r.Items)
+	}
+	return h.lock(ctx, r)
+}
+
+// lock sends one request. The request of a plain INSERT or of a check cannot be outdated, since it changes no row that it has found.
+func (h *writerHost) lock(ctx context.Context, r locks.Request) (g locks.Grant, err error) {
 	t, upserts, found := h.tx, false, raftlog.Index(0)
 	if p := h.portal; p != nil {
 		upserts = p.Plan.Upserts()
@@ -172,6 +180,7 @@ func (h *writerHost) Hash(row []types.Value) int64 { return h.tx.hasher.Sum(row)
 // Append implements tablewriter.Host.
 func (h *writerHost) Append(ctx context.Context, b *tablewriter.Batch) error {
 	t, p, table := h.tx, h.portal, b.Table.Relation.OID
+	t.ahead = nil
 	lastStored := func() (int64, error) { return t.state.LastRowID(b.Table.Tree.Name) }
 	if err := t.changes.Store(changeset.Write{Plan: p.Plan, Settings: t.settings, Table: b.Table, Changes: b.Changes, LastStored: lastStored, Random: t.random}); err != nil {
 		return err

@@ -194,3 +194,15 @@ func (p *Plan) DoesNothing() bool {
 func (p *Plan) OnlyQueries() bool {
 	return p.Modify == nil && (p.Kind == plan.Read || p.Kind == plan.Copy)
 }
+
+// RekeysSeveral tells whether a write may give several stored rows new unique keys, and has no effect before it stores the first of them.
+func (p *Plan) RekeysSeveral() bool {
+	if p.Bounded || p.Volatile || p.Effects.Has(effect.Calls|effect.Draws) || len(p.Modify.Stages) != 1 || len(p.Modify.Stages[0].Changes) != 1 {
+		return false
+	}
+	stage := &p.Modify.Stages[0]
+	change := stage.Changes[0]
+	forStatement := func(t plan.RowTrigger) bool { return t.Type&catalog.ForEachRow == 0 }
+	return change.Event == catalog.OnUpdate && !stage.Interleaves && !slices.ContainsFunc(change.Triggers, forStatement) &&
+		slices.ContainsFunc(p.parts, func(part *Plan) bool { return len(part.Keys) > 0 })
+}
