@@ -46,7 +46,9 @@ func (c *Client) Admit(ctx context.Context, p *Portal) error {
 			} else if p.Plan.Statement != was.Statement {
 				continue
 			}
-			p.Plan = p.Plan.UnderWay()
+			if c.tx == nil || !c.tx.comparesReads() { // SERIALIZABLE takes its snapshot after the wait.
+				p.Plan = p.Plan.UnderWay()
+			}
 		}
 		was = p.Plan
 		if err := c.lockAndRefresh(ctx, p, below); err != nil || p.Plan.Statement == was.Statement {

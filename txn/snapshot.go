@@ -48,12 +48,19 @@ func (k *keptSnapshot) dropIfUnfit(p *plans.Plan) {
 
 // Reserve is the part of PREPARE in a transaction: it locks the tables that the statement names, and takes the snapshot.
 func (c *Client) Reserve(ctx context.Context, p *plans.Plan) error {
-	err := c.lockBehindSnapshot(ctx, p, p.TableLocks)
-	if t := c.tx; err == nil && t != nil && t.repeatableRead() && !t.hasRun {
+	if err := c.lockBehindSnapshot(ctx, p, p.TableLocks); err != nil {
+		return err
+	}
+	return c.TakeSnapshot(ctx)
+}
+
+// TakeSnapshot gives a transaction at REPEATABLE READ its snapshot, for a command that reads no rows here and does in PostgreSQL.
+func (c *Client) TakeSnapshot(ctx context.Context) error {
+	if t := c.tx; t != nil && t.repeatableRead() && !t.hasRun {
 		t.Queried()
 		return cmp.Or(c.freshen(ctx), t.ensureState(ctx))
 	}
-	return err
+	return nil
 }
 
 // request is Client.request for rows. At REPEATABLE READ it looks at each row that others hold before it waits

@@ -137,7 +137,7 @@ func LocksBeforeError(stmt ast.Stmt, cat *catalog.Catalog, role uint32, named []
 	l := lockList{cat: cat}
 	owns := func(r *catalog.Relation) bool { return r != nil && cat.ActsAs(role, r.Owner) }
 	d := ddlOf(stmt)
-	for _, name := range d.names {
+	for _, name := range append(d.names, referenced(stmt)...) {
 		if r := l.find(name.rel, named); owns(r) {
 			l.add(r.OID, name.mode)
 		}
@@ -149,6 +149,32 @@ func LocksBeforeError(stmt ast.Stmt, cat *catalog.Catalog, role uint32, named []
 		l.add(oid, locks.AccessShare)
 	}
 	return l.items
+}
+
+// referenced returns the tables that the new foreign keys of a statement name.
+func referenced(stmt ast.Stmt) (names []lockedName) {
+	var constraints []*ast.Constraint
+	switch s := stmt.(type) {
+	case *ast.CreateStmt:
+		for _, c := range s.Columns {
+			constraints = append(constraints, c.Constraints...)
+		}
+		constraints = append(constraints, s.Constraints...)
+	case *ast.AlterTableStmt:
+		for _, c := range s.Cmds {
+			if c.Kind == ast.ATAddConstraint {
+				constraints = append(constraints, c.Constraint)
+			} else if c.Kind == ast.ATAddColumn {
+				constraints = append(constraints, c.Column.Constraints...)
+			}
+		}
+	}
+	for _, k := range constraints {
+		if k.Kind == ast.ConstraintForeign {
+			names = append(names, lockedName{rel: k.RefTable, mode: locks.ShareRowExclusive})
+		}
+	}
+	return names
 }
 
 // find returns the relation with a name among some tables and their indexes, or nil.
