@@ -97,6 +97,24 @@ func (k *keptSnapshot) plan(ctx context.Context, p *Portal) error {
 	return err
 }
 
+// oldNulls returns the stored names of those tables of a statement in which a state may have rows from before a NOT NULL constraint.
+func (k *keptSnapshot) oldNulls(s *state, p *plans.Plan) (names []string) {
+	if t := k.tx; !t.hasSnapshot() || s != t.state || s.catalog == p.Catalog {
+		return nil
+	}
+	for _, oid := range p.ReadsRelations {
+		was, is := s.catalog.RelationByOID(oid), p.Catalog.RelationByOID(oid)
+		isStricter := func(c *catalog.Column) bool {
+			old := was.ColumnByNum(c.Num)
+			return c.NotNull && (old == nil || !old.NotNull)
+		}
+		if was != nil && is != nil && slices.ContainsFunc(is.Columns, isStricter) && k.tx.node.Store.Changed([]uint32{oid}, s.Index) {
+			names = append(names, is.Physical)
+		}
+	}
+	return names
+}
+
 // committedUnder returns a catalog of the transaction without its own DDL.
 func (t *Transaction) committedUnder(cat *catalog.Catalog) *catalog.Catalog {
 	return cmp.Or(t.changes.Schema().Base, cat.Replicated())

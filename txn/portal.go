@@ -111,7 +111,7 @@ func NewValueRows(r raftlog.Rows) *resultset.Values { return resultset.NewValues
 func (c *Client) openOn(ctx context.Context, p *Portal, reader *sqlfsm.Reader) (*resultset.Query, error) {
 	c.equipReader(reader.Env, p.Plan.Catalog)
 	source := resultset.Source{Reader: reader}
-	query, err := c.planned(ctx, p, source)
+	query, err := c.planned(ctx, p, source, nil)
 	if err != nil {
 		return nil, err
 	}

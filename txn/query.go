@@ -106,7 +106,7 @@ func (t *Transaction) query(ctx context.Context, p *Portal, v view, host exec.Ho
 		return nil, err
 	}
 	t.equip(v.state, p.Plan.Catalog)
-	planned, err := t.planned(ctx, p, v.Source)
+	planned, err := t.planned(ctx, p, v.Source, t.kept.oldNulls(v.state, p.Plan))
 	own := v
 	if v.showsTooNew(p.Plan) {
 		err = rowlocks.ErrUpdated()

@@ -32,10 +32,13 @@ func (c *Client) FactsOf(ctx context.Context, p *Portal) (*distribution.Facts, e
 	return facts, err
 }
 
-// planned returns the plan by which the executor runs the query of a portal on a source.
-func (c *Client) planned(ctx context.Context, p *Portal, source resultset.Source) (*planner.Query, error) {
-	var lacks []string
-	for query := cmp.Or(p.Planned, p.Plan.Planned); ; query = nil {
+// planned returns the plan by which the executor runs the query of a portal on a source. lacks is what the caller knows of distribution.Facts.Lacks.
+func (c *Client) planned(ctx context.Context, p *Portal, source resultset.Source, lacks []string) (*planner.Query, error) {
+	query := p.Planned
+	if lacks == nil {
+		query = cmp.Or(query, p.Plan.Planned)
+	}
+	for ; ; query = nil {
 		if query == nil {
 			facts, err := c.FactsOf(ctx, p)
 			if err != nil {

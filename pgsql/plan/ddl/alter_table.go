@@ -51,7 +51,7 @@ func (d *Planner) AlterTable(s *ast.AlterTableStmt) *Change {
 func (d *Planner) alter(oid uint32) *alteration {
 	at := slices.IndexFunc(d.altered, func(t *alteration) bool { return t.r.OID == oid })
 	if at < 0 {
-		at = len(d.altered)
+		at, d.names.Options.ScansNewest = len(d.altered), true
 		d.altered = append(d.altered, &alteration{
 			Planner: d, old: d.names.Catalog.RelationByOID(oid), r: d.Edit.Relation(oid),
 			values: map[int16]rowValue{},

@@ -22,7 +22,8 @@ type Facts struct {
 
 	Off      Ways // that settings have turned off
 	Parallel Parallel
-	// Lacks has the stored names of indexes that the catalog has, and the transaction's snapshot has not.
+	// Lacks has the stored names of indexes that the catalog has, and the transaction's snapshot has not. The name of a
+	// table stands for its NOT NULL constraints.
 	Lacks []string
 }
 

@@ -139,6 +139,7 @@ type Options struct {
 	OIDs              *catalog.OIDs                     // new objects draw from them; nil: all from the catalog's NextOID on
 	Variables         ast.Variables                     // of the function around the statement, or nil
 	ChangesSchema     bool                              // the statement does
+	ScansNewest       bool                              // it goes over the newest rows of a table, while its functions may see an older snapshot
 	SkipBodies        bool                              // check_function_bodies is off
 	Replica           bool                              // session_replication_role says so: foreign keys are not checked
 	Applies           bool                              // the statement is a change that a subscription has brought

@@ -192,7 +192,7 @@ func (p *planner) bindMember(e *tableEntry, table *catalog.Relation, slots expr.
 	p.inverted = p.inverted || slices.ContainsFunc(table.Indexes, func(i *catalog.Index) bool { return i.Inverted })
 	p.query.ReadsCatalogs = p.query.ReadsCatalogs || table.System && !table.OfLargeObjects()
 	stored := slots.Without(expr.SlotsOf(e.tableOID))
-	rows = &scan{properties: properties{outputs: stored}, tableEntry: e, table: table, tree: &storage.Tree{Name: table.Physical}}
+	rows = &scan{properties: properties{outputs: stored}, tableEntry: e, table: table, tree: &storage.Tree{Name: table.Physical}, oldNulls: p.hasOldNulls(table)}
 	if slices.Contains(e.Gone, table.OID) {
 		var gone relation = &scan{
 			properties: properties{outputs: stored.Without(expr.SlotsOf(e.rowid))}, tableEntry: e, table: table,

@@ -73,7 +73,7 @@ func (e *tableEntry) uniqueKeyAmong(p *planner, keys []sortKey) (fewest expr.Slo
 			column := e.Relation.ColumnByNum(c.Num)
 			slot, equality := e.slotOf(e.Relation, column), expr.OrderOf(c.Type, cat.KeyOrder(c)).ForEquality().Collation
 			// The NULLs of an outer join are in no index.
-			if (column.NotNull || def.NullsNotDistinct && !p.nullable.Has(slot)) && slices.ContainsFunc(keys, func(k sortKey) bool {
+			if (column.NotNull && !p.hasOldNulls(e.Relation) || def.NullsNotDistinct && !p.nullable.Has(slot)) && slices.ContainsFunc(keys, func(k sortKey) bool {
 				return k.x.Slot == slot && k.order.ForEquality().Collation == equality
 			}) {
 				slots = append(slots, slot)

@@ -3,12 +3,13 @@ package planner
 import (
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec/expr"
 )
 
 // neverNull tells whether a slot has a column of the scan that is declared NOT NULL.
 func (s *scan) neverNull(slot expr.Slot) bool {
-	if s.table.System || s.gone || !s.outputs.Has(slot) || !s.has(slot) {
+	if s.table.System || s.gone || s.oldNulls || !s.outputs.Has(slot) || !s.has(slot) {
 		return false
 	}
 	column := s.columnOf(s.table, slot)
@@ -54,4 +55,9 @@ func withoutNullTests(quals []*expr.Expr, neverNull func(expr.Slot) bool) []*exp
 // neverMet tells whether one of some conditions is the constant false or NULL.
 func neverMet(quals []*expr.Expr) bool {
 	return slices.ContainsFunc(quals, func(x *expr.Expr) bool { return x.Kind == expr.Const })
+}
+
+// hasOldNulls tells whether the snapshot is from before a NOT NULL constraint of a table.
+func (p *planner) hasOldNulls(table *catalog.Relation) bool {
+	return slices.Contains(p.Facts.Lacks, table.Physical)
 }

@@ -70,8 +70,10 @@ type scan struct {
 	table *catalog.Relation
 	tree  *storage.Tree
 	// gone tells that it is the rows of the table which only the transaction's snapshot still has. They have no indexes.
-	gone    bool
-	indexes []*index // nil until they are needed
+	gone bool
+	// oldNulls tells that the snapshot may have NULL in columns that are NOT NULL by now.
+	oldNulls bool
+	indexes  []*index // nil until they are needed
 }
 
 func (s *scan) plan(p *planner, req request) *path {
