@@ -131,14 +131,10 @@ func (h *functionHost) Row(name []string) (_ []plpgsql.Field, _ types.OID, err e
 	return plpgsql.FieldsOf(rel), types.OID(rel.RowType), nil
 }
 
-// Fields implements plpgsql.Host.
-func (h *functionHost) Fields(row types.OID) (_ []plpgsql.Field, err error) {
+// Catalog implements plpgsql.Host.
+func (h *functionHost) Catalog() (_ *catalog.Catalog, err error) {
 	defer h.failure(&err)
-	cat, err := h.client.Catalog(h.ctx)
-	if err != nil {
-		return nil, err
-	}
-	return plpgsql.FieldsOfType(cat, row), nil
+	return h.client.Catalog(h.ctx)
 }
 
 // Env implements plpgsql.Host.

@@ -82,6 +82,12 @@ func (p *Portal) Renew(next *plans.Plan) error {
 	if next.Statement != p.Plan.Statement {
 		p.Planned = nil
 	}
+	for i, oid := range p.Plan.Params[:min(len(p.Plan.Params), len(p.Params))] {
+		if !next.Catalog.SameFields(p.Plan.Catalog, oid) {
+			p.Params = slices.Clone(p.Params)
+			p.Params[i] = next.Catalog.Reshaped(p.Plan.Catalog, oid, p.Params[i])
+		}
+	}
 	p.Plan = next
 	return nil
 }

@@ -64,11 +64,11 @@ type Transaction struct {
 	// writes counts its statements that have changed rows.
 	writes int
 
-	// current is the statement that runs now, or nil. open are the queries that have not been closed.
-	current *execution
 	// ahead is nil unless the statement that runs may give up rows, and begin again.
 	ahead *lockedAhead
-	open  []openQuery
+	// current is the statement that runs now, or nil. open are the queries that have not been closed.
+	current *execution
+	open    []openQuery
 	// unwritten has the rows that running statements hold back, the outermost first.
 	unwritten []*Unwritten
 

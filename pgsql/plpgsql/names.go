@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
@@ -68,6 +69,9 @@ func mentionOf(number int, rest []string) mention {
 type shape struct {
 	fields []Field
 	typ    types.OID // the composite type that they are of, or 0
+	// of is the definition of that type, and attributes has the numbers of the fields in it. Either may be nil.
+	of         *catalog.Relation
+	attributes []int16
 }
 
 // Field is a column of a result, or a field of a record.
@@ -87,17 +91,21 @@ func (s *shape) is(fields []Field, typ types.OID) bool {
 }
 
 // shapeOf returns the shape of records with some fields: the same for the same.
-func (f *Function) shapeOf(fields []Field, typ types.OID) *shape {
-	for _, s := range f.shapes {
-		if s.is(fields, typ) {
+func (c *call) shapeOf(fields []Field, typ types.OID) *shape {
+	var of *catalog.Relation
+	if c.catalog != nil {
+		of = c.catalog.Composite(typ)
+	}
+	for _, s := range c.shapes {
+		if s.of == of && s.is(fields, typ) {
 			return s
 		}
 	}
-	s := &shape{fields, typ}
-	if len(f.shapes) == shapesMax {
-		f.shapes = f.shapes[:0]
+	s := &shape{fields, typ, of, attributesOf(of, fields)}
+	if len(c.shapes) == shapesMax {
+		c.shapes = c.shapes[:0]
 	}
-	f.shapes = append(f.shapes, s)
+	c.shapes = append(c.shapes, s)
 	return s
 }
 
@@ -157,7 +165,7 @@ func (v *visible) see(m mention, r record) seen {
 		}
 		return seen{variable: v.field(s.fields[i], source{m.variable, i})}
 	}
-	row := &ast.Variable{Name: declared.name, Type: uint32(s.typ), Conflict: v.scope.conflict, Null: r.null}
+	row := &ast.Variable{Name: declared.name, Type: uint32(s.typ), Conflict: v.scope.conflict, Null: r.null, Attributes: s.attributes}
 	for i, f := range s.fields {
 		row.Fields = append(row.Fields, *v.field(f, source{m.variable, i}))
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
@@ -14,8 +15,8 @@ import (
 // Host runs the SQL of a function.
 type Host interface {
 	Types
-	// Fields returns those of a composite type.
-	Fields(row types.OID) ([]Field, error)
+	// Catalog returns the one that the next statement is planned for.
+	Catalog() (*catalog.Catalog, error)
 	// Run runs a statement and returns up to rowsMax of its rows, 0 for all. With NoRows it
 	// counts them.
 	Run(ctx context.Context, s *Statement, params []types.Value, rowsMax int) (*Result, error)
@@ -154,6 +155,9 @@ func (c *call) runBody(ctx context.Context, args []types.Value) (jump, error) {
 func newCall(f *Function, host Host) *call {
 	c := &call{Function: f, host: host, values: make([]value, len(f.variables))}
 	c.values[f.found].scalar = types.BoolValue(false)
+	if slices.ContainsFunc(f.variables, (*variable).mayHaveRows) {
+		c.catalog, _ = host.Catalog() // Its first statement reports an error.
+	}
 	c.enter()
 	return c
 }
@@ -166,6 +170,9 @@ type call struct {
 	count   int64   // of the rows of the last statement
 	handled []*pgerr.Error
 	told    *pgerr.Error // the last error whose place has been added
+
+	// catalog has the attributes that the rows in its variables have. It is nil if there are no such variables.
+	catalog *catalog.Catalog
 
 	caller *call       // the next one on the Stack, or nil
 	at     statement   // that runs, or nil before the first
@@ -350,8 +357,11 @@ func (c *call) fieldsOf(v *variable) ([]Field, types.OID, error) {
 	if v.row != nil {
 		return c.host.Row(v.row)
 	}
-	fields, err := c.host.Fields(v.rowType)
-	return fields, v.rowType, err
+	cat, err := c.host.Catalog()
+	if err != nil {
+		return nil, 0, err
+	}
+	return FieldsOfType(cat, v.rowType), v.rowType, nil
 }
 
 // initialize gives a variable its first value.
@@ -363,6 +373,7 @@ func (c *call) initialize(ctx context.Context, number int) error {
 		if err != nil {
 			return err
 		}
+		c.followTypes()
 		c.values[number] = value{shape: c.shapeOf(fields, typ), fields: make([]types.Value, len(fields))}
 	}
 	if v.initial == nil && v.check != nil {

@@ -31,6 +31,7 @@ const preparedMax = 4
 
 // prepared is an expression for the records as they are.
 func (c *call) prepared(e *expression) *prepared {
+	c.followTypes()
 	for i, p := range e.prepared {
 		if c.fits(e, p) {
 			if i > 0 {
@@ -283,6 +284,7 @@ func (c *call) set(ctx context.Context, to target, v *types.Value, from Type) er
 
 // tested assigns to a variable, and takes that back where its domain refuses the value: a handler may look at it.
 func (c *call) tested(ctx context.Context, number int, assign func() error) error {
+	c.followTypes()
 	check := c.variables[number].check
 	if check == nil {
 		return assign()

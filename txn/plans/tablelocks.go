@@ -148,13 +148,7 @@ func SameColumns(was, is *catalog.Relation) bool {
 // SameFields tells whether the composite types in the columns of a relation have the same attributes in two catalogs. Where they have
 // not, its stored values were written anew. The relation may be nil.
 func SameFields(r *catalog.Relation, before, after *catalog.Catalog) bool {
-	return r == nil || !slices.ContainsFunc(r.Columns, func(c *catalog.Column) bool {
-		was, is := before.Composite(c.Type), after.Composite(c.Type)
-		if c.Dropped || was == nil || is == nil {
-			return false
-		}
-		return was != is && !slices.Equal(before.Fields(c.Type), after.Fields(c.Type)) || !SameFields(was, before, after)
-	})
+	return r == nil || !slices.ContainsFunc(r.Columns, func(c *catalog.Column) bool { return !c.Dropped && !after.SameFields(before, c.Type) })
 }
 
 // OnlyWider tells whether changes of rows that were made for one definition of a table do the same under a later one, CHECK

@@ -203,6 +203,6 @@ func (p *Plan) RekeysSeveral() bool {
 	stage := &p.Modify.Stages[0]
 	change := stage.Changes[0]
 	forStatement := func(t plan.RowTrigger) bool { return t.Type&catalog.ForEachRow == 0 }
-	return change.Event == catalog.OnUpdate && !stage.Interleaves && !slices.ContainsFunc(change.Triggers, forStatement) &&
+	return change.Event == catalog.OnUpdate && change.Members == nil && !stage.Interleaves && !slices.ContainsFunc(change.Triggers, forStatement) &&
 		slices.ContainsFunc(p.parts, func(part *Plan) bool { return len(part.Keys) > 0 })
 }

@@ -76,6 +76,8 @@ type Variable struct {
 	Fields  []Variable
 	Null    bool      // the row is NULL, not one of NULLs
 	Version *Variable // where the name means xmin of the row: its stored version, which is NULL in a table without versions
+	// Attributes has the numbers of the Fields in their composite type, or is nil.
+	Attributes []int16
 	// Collate is the name of the collation that it is declared with. Without one it has Collation, an OID; 0 is the default.
 	Collate   []string
 	Collation uint32

@@ -19,10 +19,32 @@ func (a *Analyzer) variableValue(v *ast.Variable, pos int) tree.Expr {
 		}
 		return a.WithCollation(x, v.Collation)
 	}
+	v = a.withPresentFields(v)
 	row := &tree.Row{Base: tree.Typed(a.rowType(v), -1, pos), Whole: true}
 	for i := range v.Fields {
-		row.Args = append(row.Args, a.variableValue(&v.Fields[i], pos))
+		if f := &v.Fields[i]; f.Null {
+			row.Args = append(row.Args, &tree.Const{Base: tree.Typed(types.OID(f.Type), f.Typmod, pos)})
+		} else {
+			row.Args = append(row.Args, a.variableValue(f, pos))
+		}
 		row.Names = append(row.Names, v.Fields[i].Name)
+	}
+	return row
+}
+
+// withPresentFields returns a row with the attributes that its type has now. Its statement may have waited for DDL.
+func (a *Analyzer) withPresentFields(v *ast.Variable) *ast.Variable {
+	if v.Attributes == nil || a.names.Catalog.Composite(types.OID(v.Type)) == nil {
+		return v
+	}
+	row := &ast.Variable{Type: v.Type}
+	for _, c := range a.attributes(types.OID(v.Type)) {
+		f := ast.Variable{Type: uint32(c.Type), Typmod: c.Typmod, Null: true}
+		if from := slices.Index(v.Attributes, c.Num); from >= 0 {
+			f = v.Fields[from]
+		}
+		f.Name = c.Name
+		row.Fields = append(row.Fields, f)
 	}
 	return row
 }

@@ -143,6 +143,7 @@ func (d *Planner) checkRowTypes(next *catalog.Catalog, changed []*catalog.Relati
 		if r.Kind == catalog.KindComposite {
 			d.checkViewsOf(next, r)
 		}
+		d.checkConstantsOf(next, r)
 	}
 }
 
@@ -174,6 +175,19 @@ func (d *Planner) checkViewsOf(next *catalog.Catalog, r *catalog.Relation) {
 		if analyzed(next, func(a *analyze.Analyzer) { a.StoredQuery(view.View.SQL) }) != nil {
 			d.fail(-1, pgerr.Unsupported("changing the attributes of type %s that view \"%s\" relies on is not supported", r.Name, view.Name).
 				WithHint("Drop the view first, and create it again afterwards."))
+		}
+	}
+}
+
+// checkConstantsOf refuses to drop an attribute while the catalog has the text of a constant with such rows. That text has its fields by position.
+func (d *Planner) checkConstantsOf(next *catalog.Catalog, r *catalog.Relation) {
+	if !slices.ContainsFunc(d.names.Catalog.RelationByOID(r.OID).LiveColumns(), func(c *catalog.Column) bool { return r.Columns[c.Num-1].Dropped }) {
+		return
+	}
+	for _, user := range next.Relations() {
+		if !user.System && next.HasConstantOf(user, r.OID) {
+			d.fail(-1, pgerr.Unsupported("dropping an attribute of type %s is not supported while \"%s\" has a constant of that type", r.Name, user.Name).
+				WithHint("Drop the view, default or constraint with that constant first, and create it again afterwards."))
 		}
 	}
 }

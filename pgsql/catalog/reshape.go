@@ -1,0 +1,79 @@
+package catalog
+
+import (
+	"slices"
+
+	"polyreme/pgsql/types"
+)
+
+// Reshaped returns a value that was made under the catalog was, with the attributes that its composite types have now. A row has no place
+// for dropped attributes, so whoever keeps a value across DDL has to call this. A value that cannot be read stays as it is.
+func (c *Catalog) Reshaped(was *Catalog, oid types.OID, v types.Value) types.Value {
+	if v.IsNull() || c.SameFields(was, oid) {
+		return v
+	}
+	elem := types.ElemOf(oid)
+	if elem == 0 {
+		return c.reshapedRow(was, oid, v)
+	}
+	array, err := types.DecodeArray(v.Bytes)
+	if err != nil {
+		return v
+	}
+	for i := range array.Elems {
+		array.Elems[i] = c.Reshaped(was, elem, array.Elems[i])
+	}
+	return array.Value()
+}
+
+// SameFields tells whether all composite types within a type have the attributes that they have in another catalog. A dropped type counts as the same.
+func (c *Catalog) SameFields(other *Catalog, oid types.OID) bool {
+	was, is := other.Composite(oid), c.Composite(oid)
+	return was == nil || is == nil || slices.EqualFunc(was.LiveColumns(), is.LiveColumns(), func(a, b *Column) bool {
+		return a.Num == b.Num && a.Name == b.Name && a.Type == b.Type && a.Typmod == b.Typmod && c.SameFields(other, a.Type)
+	})
+}
+
+// reshapedRow is Reshaped for one row. A field whose attribute has got another type keeps its own.
+func (c *Catalog) reshapedRow(was *Catalog, oid types.OID, v types.Value) types.Value {
+	before, old, row := was.Composite(oid), types.ReadRecord(v.Bytes), []byte{}
+	for _, column := range c.Composite(oid).Columns {
+		field, value := types.RecordField{Name: column.Name, Type: column.Type, Typmod: column.Typmod}, types.Value{}
+		if earlier := before.ColumnByNum(column.Num); earlier != nil && !earlier.Dropped {
+			if !old.Next() || string(old.Name) != earlier.Name {
+				return v
+			}
+			field.Type, field.Typmod, value = old.Type, old.Typmod, c.Reshaped(was, old.Type, old.Value)
+		}
+		if !column.Dropped {
+			row = types.AppendRecord(row, types.AppendRecordField(nil, field), value)
+		}
+	}
+	return types.TextBytes(row)
+}
+
+// HasConstantOf tells whether the query, a default, a constraint or an index of a relation has a constant with rows of another relation.
+func (c *Catalog) HasConstantOf(r *Relation, other uint32) (has bool) {
+	look := func(text string) {
+		scanTypes(text, func(literal *string, oid types.OID) string {
+			has = has || literal != nil && *literal != "{}" && c.Within(other, oid)
+			return ""
+		})
+	}
+	if r.View != nil {
+		look(r.View.SQL)
+	}
+	for _, column := range r.LiveColumns() {
+		look(column.Default)
+	}
+	for _, k := range r.Constraints {
+		look(k.Expr)
+	}
+	for _, i := range r.Indexes {
+		look(i.Where)
+		for _, key := range i.Columns {
+			look(key.Expr)
+		}
+	}
+	return has
+}
