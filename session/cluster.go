@@ -20,6 +20,9 @@ func (s *Session) cluster(ctx context.Context, p *portal, t *ast.ClusterStmt, r 
 			return pgerr.New(pgerr.SyntaxError, "unrecognized CLUSTER option \"%s\"", o.Name).At(ast.Character(p.Plan.Text, o.Pos()))
 		}
 	}
+	if err := s.client.TakeSnapshot(ctx); err != nil {
+		return err
+	}
 	var table *catalog.Relation
 	var index *catalog.Index
 	var err error

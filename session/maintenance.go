@@ -16,9 +16,6 @@ import (
 // takeTurns locks one table after the other, and has visit work on it as it is then. Outside of a transaction
 // the locks of one table end before those of the next are taken.
 func (s *Session) takeTurns(ctx context.Context, tables []*catalog.Relation, needs func(*catalog.Relation) []locks.Item, visit func(*catalog.Relation) error) error {
-	if err := s.client.TakeSnapshot(ctx); err != nil {
-		return err
-	}
 	for _, r := range tables {
 		if s.isOthersTemporary(r) {
 			continue

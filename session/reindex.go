@@ -36,6 +36,9 @@ func (s *Session) reindexWithEvents(ctx context.Context, p *portal, t *ast.Reind
 // compute the keys again that come from functions of users, and to build the unique indexes anew that have an outdated form.
 // Without CONCURRENTLY, for which writers would have to go on, it also builds those anew that may have stale keys.
 func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r *pgwire.Reply) error {
+	if err := s.client.TakeSnapshot(ctx); err != nil {
+		return err
+	}
 	kind, concurrently, tablespace := strings.ToUpper(t.Kind), false, ""
 	for _, o := range t.Options {
 		switch o.Name {
