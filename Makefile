@@ -98,7 +98,7 @@ processors: ## the results of functions on amd64 without FMA, on amd64 v3 and on
 	GOAMD64=v3 $(AMD64) $(PINNED)
 	GOARCH=arm64 go test $(if $(filter arm64,$(shell go env GOHOSTARCH)),,-exec qemu-aarch64) $(PINNED)
 
-# SEEDS is for long runs: 500 of each take a little over an hour on two cores.
+# SEEDS is for long runs: one seed of each takes about 90 seconds of a processor.
 sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(MEMORY) go test -count=1 -timeout $(if $(SEEDS),0,30m) ./internal/simtest -sim.seeds=$(or $(SEEDS),0)
 
