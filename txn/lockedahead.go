@@ -15,15 +15,15 @@ import (
 // one. To wait for a key with the locks of later rows could close a circle that PostgreSQL does not have. So a statement that has had no effect yet
 // gives up these rows, waits, and runs again on the state that it began with.
 
-// errLockedAhead ends such a run.
+// errLockedAhead ends the run of an UPDATE that has given up rows, after its wait.
 var errLockedAhead = errors.New("the statement has given up the locks of its later rows")
 
-// lockedAhead is what a statement needs for that. It ends when the statement stores its first row.
+// lockedAhead lets an UPDATE give up rows, until that UPDATE stores its first one.
 type lockedAhead struct {
 	before int // how many locks the transaction had before the statement
 }
 
-// runUpdate is runModify for such a statement.
+// runUpdate runs an UPDATE of several keys, and again each time that it has given up rows.
 func (t *Transaction) runUpdate(ctx context.Context, p *Portal) (raftlog.StatementResult, error) {
 	first, reads, ahead := t.state, len(t.reads.list), &lockedAhead{len(t.locks.Items())}
 	first.users++
@@ -61,7 +61,6 @@ func (a *lockedAhead) lock(ctx context.Context, h *writerHost, items []locks.Ite
 		return h.lock(ctx, locks.Request{Items: items})
 	}
 	held.Drop(a.before, isLater)
-	defer held.Cut(len(held.Items())) // The next run has to probe these keys before it has their locks.
 	if g, err = h.lock(ctx, locks.Request{Items: due}); err != nil {
 		return g, err
 	}

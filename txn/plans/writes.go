@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 )
@@ -197,7 +198,11 @@ func (p *Plan) OnlyQueries() bool {
 
 // RekeysSeveral tells whether a write may give several stored rows new unique keys, and has no effect before it stores the first of them.
 func (p *Plan) RekeysSeveral() bool {
-	if p.Bounded || p.Volatile || p.Effects.Has(effect.Calls|effect.Draws) || len(p.Modify.Stages) != 1 || len(p.Modify.Stages[0].Changes) != 1 {
+	measured := p.Planned != nil && p.Planned.Shown != nil
+	ofTarget := slices.DeleteFunc(slices.Clone(p.Locks), func(l tree.RowLock) bool { return l.Relation != p.Target })
+	if p.Bounded || p.Volatile || p.Effects.Has(effect.Calls|effect.Draws) || measured || len(ofTarget) != 1 { // A second lock is that of a sub-query, which has to stay.
+		return false
+	} else if len(p.Modify.Stages) != 1 || len(p.Modify.Stages[0].Changes) != 1 {
 		return false
 	}
 	stage := &p.Modify.Stages[0]
