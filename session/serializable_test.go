@@ -105,7 +105,8 @@ func TestSerializableRivals(t *testing.T) {
 func TestSerializableKeepsAllThatWasLearnt(t *testing.T) {
 	const (
 		schema = `CREATE SCHEMA s; CREATE TABLE job (id int PRIMARY KEY, n int); INSERT INTO job VALUES (1, 0); CREATE TABLE note (id int); CREATE SEQUENCE ids START 2;
-			CREATE TABLE step (job int REFERENCES job)`
+			CREATE TABLE step (job int REFERENCES job); CREATE TABLE team (name text UNIQUE) PARTITION BY LIST (name); CREATE TABLE teams PARTITION OF team DEFAULT;
+			INSERT INTO team VALUES ('a'); CREATE TABLE member (team text REFERENCES team (name))`
 		last, fails               = "(SELECT max(id) FROM job)", "SELECT 1 / (count(*) - 1) FROM job"
 		inserts, updates, deletes = "INSERT INTO job VALUES (2, 7)", "UPDATE job SET n = n + 1 WHERE id = 1", "DELETE FROM job WHERE id = 1"
 	)
@@ -135,6 +136,8 @@ func TestSerializableKeepsAllThatWasLearnt(t *testing.T) {
 			{undone("UPDATE job SET n = n + 1 WHERE id < 9 RETURNING n"), updates},
 			{undone("DELETE FROM job RETURNING n"), updates},
 			{undone(deletes), deletes},
+			{undone("INSERT INTO member VALUES ('a')"), "UPDATE team SET name = 'b'"},
+			{undone("DELETE FROM team"), "INSERT INTO member VALUES ('a')"},
 			{undone(deletes + "|SELECT min(id) FROM job"), inserts},
 			{undone(deletes + "|SELECT id FROM job ORDER BY id LIMIT 1"), inserts},
 			{undone("LOCK job|" + updates + " RETURNING n"), updates},

@@ -17,7 +17,7 @@ import (
 //
 //   - Writes by key, foreign keys and DDL record no reads, since their locks keep what they have found. When such a lock ends early, what it has
 //     covered becomes a read.
-//   - A query that has seen undone writes cannot run again. All rows that it may have come to must be the same instead.
+//   - A query that has seen undone writes cannot run again. All stored rows that it may have read must be the same instead.
 
 // unlockSince gives up the locks that were taken after a mark.
 func (t *Transaction) unlockSince(m *mark) {
@@ -34,7 +34,7 @@ const lockedRowsMax = 1024
 func (rs *readSet) addLocked(items []locks.Item) {
 	t := rs.tx
 	p := plans.Empty(t.node.Catalogs.Last())
-	rows, tables := rowlocks.Covered(p.Catalog, items, t.changes.Wrote)
+	rows, tables := rowlocks.Covered(p.Catalog, t.locks, items, t.changes.Wrote)
 	if len(rows) > 0 && !rs.expectValues(p, rows) {
 		for _, row := range rows {
 			tables = append(tables, row.Key.Relation)
@@ -44,7 +44,7 @@ func (rs *readSet) addLocked(items []locks.Item) {
 	rs.add(&read{plan: p, tables: slices.Compact(tables)})
 }
 
-// expectValues has the log find it if some locked rows get other values, and tells whether it will.
+// expectValues adds to the entry the condition that some locked rows keep their values. It returns false if they are too many, or cannot be read.
 func (rs *readSet) expectValues(p *plans.Plan, rows []locks.Item) bool {
 	t := rs.tx
 	if len(rows) > lockedRowsMax || t.changes.ExpectedBytes() > t.settings.WorkspaceBytes/8 {
@@ -79,7 +79,7 @@ func (rs *readSet) keep(to *mark, undone []uint32) {
 	}
 }
 
-// sameSearches tells whether all stored rows that a query may have come to are the same in a newer state.
+// sameSearches tells whether all stored rows that a query may have read are the same in a newer state.
 func (rs *readSet) sameSearches(ctx context.Context, r *read, newer *state) (bool, error) {
 	t := rs.tx
 	for _, oid := range r.tables {

@@ -7,6 +7,7 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -32,23 +33,25 @@ func ItemsOf(rows []Row) []locks.Item {
 	return items
 }
 
-// Covered returns the single rows and the whole tables that some locks keep from changing. The lock of a parent also keeps new children
-// away, which counts if its table is among those that are written.
-func Covered(cat *catalog.Catalog, items []locks.Item, written map[uint32]bool) (rows []locks.Item, tables []uint32) {
+// Covered returns the single rows and the whole tables that some locks of a transaction keep from changing. written has the tables that
+// the transaction has written to. If it may have taken a key from a row, the lock of that row has also kept new children out of other tables.
+func Covered(cat *catalog.Catalog, held *locks.Holder, items []locks.Item, written map[uint32]bool) (rows []locks.Item, tables []uint32) {
 	parents := map[uint32]bool{}
 	for _, it := range items {
-		table, ofDDL := it.Key.Relation, it.Mode >= locks.ShareUpdateExclusive && it.Mode <= locks.AccessExclusive
-		if r := cat.RelationByOID(table); !plans.Lockable(r) || !r.Stored() || it.Mode > locks.ForUpdate && !ofDDL {
-			continue
+		table, takesKey := cat.RelationByOID(it.Key.Relation), false
+		switch {
+		case !plans.Lockable(table) || !table.Stored():
+		case it.Key.Scope == locks.OneRow:
+			takesKey = held.Has(locks.Item{Key: it.Key, Mode: locks.Changed}) && held.Covers(locks.Item{Key: it.Key, Mode: locks.ForUpdate})
+			if it.Mode <= locks.ForUpdate {
+				rows = append(rows, it)
+			}
+		case it.Mode <= locks.ForUpdate, it.Mode >= locks.ShareUpdateExclusive && it.Mode <= locks.AccessExclusive:
+			tables, takesKey = append(tables, table.OID), it.Mode >= locks.ForUpdate && written[table.OID]
 		}
-		if it.Key.Scope == locks.OneRow {
-			rows = append(rows, it)
-		} else {
-			tables = append(tables, table)
-		}
-		if (ofDDL || it.Mode == locks.ForUpdate) && written[table] && !parents[table] {
-			parents[table] = true
-			for _, k := range cat.ReferencingForeignKeys(table) {
+		if takesKey && !parents[table.OID] {
+			parents[table.OID] = true
+			for _, k := range cat.ReferringTo(table) {
 				tables = append(tables, k.Relation.OID)
 			}
 		}
@@ -59,14 +62,14 @@ func Covered(cat *catalog.Catalog, items []locks.Item, written map[uint32]bool) 
 // Compared says what of a row has to stay the same.
 type Compared bool
 
-// An UPDATE that gives a row the values which it has had changes only its version.
 const (
-	ValuesOnly  Compared = false
+	// ValuesOnly accepts a newer version with the same values. Of a row that is locked FOR KEY SHARE it compares the keys.
+	ValuesOnly Compared = false
+	// WithVersion compares xmin too. Of a row that is locked FOR KEY SHARE it is enough that the row is there.
 	WithVersion Compared = true
 )
 
 // Checks returns the queries by which the log finds that locked rows are not what they were, and their tables.
-// Of a row that is locked FOR KEY SHARE it is enough that it is there.
 func Checks(p *plans.Plan, cat *catalog.Catalog, items []locks.Item, what Compared) (checks []raftlog.Operation, tables []uint32) {
 	items = slices.DeleteFunc(slices.Clone(items), func(it locks.Item) bool { return cat.RelationByOID(it.Key.Relation) == nil })
 	group := func(a, b locks.Item) int {
@@ -79,7 +82,7 @@ func Checks(p *plans.Plan, cat *catalog.Catalog, items []locks.Item, what Compar
 			table := cat.RelationByOID(it.Key.Relation)
 			sql := rowText(table, what)
 			if it.Mode == locks.ForKeyShare {
-				sql = "SELECT 1 FROM " + table.Physical + " WHERE rowid = ?1"
+				sql = keyText(table, what)
 			}
 			checks, tables = append(checks, p.Validated(sql, nil)), append(tables, it.Key.Relation)
 		}
@@ -100,4 +103,18 @@ func rowText(r *catalog.Relation, what Compared) string {
 		version = catalog.VersionColumn
 	}
 	return "SELECT " + strings.Join(append(columns, version), ", ") + " FROM " + r.Physical + " WHERE rowid = ?1"
+}
+
+// keyText is the query for a row that is locked FOR KEY SHARE.
+func keyText(r *catalog.Relation, what Compared) string {
+	columns := []string{"1"}
+	if what == ValuesOnly {
+		table := descriptor.NewTable(r)
+		for i, field := range table.Fields {
+			if field.Key {
+				columns = append(columns, table.Names[i])
+			}
+		}
+	}
+	return "SELECT " + strings.Join(columns, ", ") + " FROM " + r.Physical + " WHERE rowid = ?1"
 }
