@@ -6,8 +6,8 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// Reshaped returns a value that was made under the catalog was, with the attributes that its composite types have now. A row has no place
-// for dropped attributes, so whoever keeps a value across DDL has to call this. A value that cannot be read stays as it is.
+// Reshaped returns a value with the attributes that its composite types have now. The value was made under the catalog was, or under a later one.
+// Fields are read by position, and DROP ATTRIBUTE moves them, so whoever keeps a value across DDL has to call this. A damaged value stays as it is.
 func (c *Catalog) Reshaped(was *Catalog, oid types.OID, v types.Value) types.Value {
 	if v.IsNull() || c.SameFields(was, oid) {
 		return v
@@ -34,20 +34,34 @@ func (c *Catalog) SameFields(other *Catalog, oid types.OID) bool {
 	})
 }
 
-// reshapedRow is Reshaped for one row. A field whose attribute has got another type keeps its own.
+// reshapedRow is Reshaped for one row, which has the names of its fields with it. A field keeps its type, even if its attribute has got another.
 func (c *Catalog) reshapedRow(was *Catalog, oid types.OID, v types.Value) types.Value {
-	before, old, row := was.Composite(oid), types.ReadRecord(v.Bytes), []byte{}
-	for _, column := range c.Composite(oid).Columns {
+	var fields []types.RecordField
+	var values []types.Value
+	old := types.ReadRecord(v.Bytes)
+	for old.Next() {
+		fields = append(fields, types.RecordField{Name: string(old.Name), Type: old.Type, Typmod: old.Typmod})
+		values = append(values, c.Reshaped(was, old.Type, old.Value))
+	}
+	if old.Err() != nil {
+		return v
+	}
+	named, columns, row := was.Composite(oid), c.Composite(oid).LiveColumns(), []byte{}
+	if slices.EqualFunc(columns, fields, func(c *Column, f types.RecordField) bool { return c.Name == f.Name }) {
+		named = c.Composite(oid)
+	}
+	for _, column := range columns {
 		field, value := types.RecordField{Name: column.Name, Type: column.Type, Typmod: column.Typmod}, types.Value{}
-		if earlier := before.ColumnByNum(column.Num); earlier != nil && !earlier.Dropped {
-			if !old.Next() || string(old.Name) != earlier.Name {
-				return v
+		at := slices.IndexFunc(fields, func(f types.RecordField) bool {
+			if earlier := named.Column(f.Name); earlier != nil {
+				return earlier.Num == column.Num
 			}
-			field.Type, field.Typmod, value = old.Type, old.Typmod, c.Reshaped(was, old.Type, old.Value)
+			return f.Name == column.Name
+		})
+		if at >= 0 {
+			field.Type, field.Typmod, value = fields[at].Type, fields[at].Typmod, values[at]
 		}
-		if !column.Dropped {
-			row = types.AppendRecord(row, types.AppendRecordField(nil, field), value)
-		}
+		row = types.AppendRecord(row, types.AppendRecordField(nil, field), value)
 	}
 	return types.TextBytes(row)
 }

@@ -23,7 +23,7 @@ func (w *Writing) inserts(cat *catalog.Catalog, given func(*catalog.Column) bool
 	w.refers(cat, func(c *catalog.Column) bool { return given(c) || c.Default != "" })
 }
 
-// gives notes one such key, of which the statement sets some columns.
+// gives notes that the statement gives keys in an index. sets tells which columns it assigns.
 func (w *Writing) gives(ix *catalog.Index, sets func(*catalog.Column) bool) {
 	w.Keys = with(w.Keys, ix.OID)
 	w.NamesDrawnKey = w.NamesDrawnKey || slices.ContainsFunc(ix.Columns, func(key catalog.IndexColumn) bool {

@@ -92,10 +92,7 @@ func (s *shape) is(fields []Field, typ types.OID) bool {
 
 // shapeOf returns the shape of records with some fields: the same for the same.
 func (c *call) shapeOf(fields []Field, typ types.OID) *shape {
-	var of *catalog.Relation
-	if c.catalog != nil {
-		of = c.catalog.Composite(typ)
-	}
+	of := c.definitionOf(typ)
 	for _, s := range c.shapes {
 		if s.of == of && s.is(fields, typ) {
 			return s

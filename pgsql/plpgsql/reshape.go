@@ -1,59 +1,49 @@
 package plpgsql
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 )
 
-// A composite type may get other attributes while a function runs, by its own DDL or by that of others. Its variables follow before each
-// expression and each assignment.
+// A composite type may get other attributes while a function runs, by its own DDL or by that of others. As in PostgreSQL, a variable keeps the
+// fields that it was given. Its value gets the present attributes only where a statement uses that value.
 
 // mayHaveRows tells whether a variable may have values of composite types.
 func (v *variable) mayHaveRows() bool { return v.record || types.IsDeclared(v.typ.OID) }
 
-// followTypes gives all variables the attributes that their types have now.
-func (c *call) followTypes() {
-	if c.catalog != nil {
-		c.followCatalog()
+// laterCatalog returns the present catalog, or nil if the variables cannot be outdated.
+func (c *call) laterCatalog() *catalog.Catalog {
+	if c.catalog == nil {
+		return nil
 	}
+	if now, _ := c.host.Catalog(); now != c.catalog { // The next statement reports an error.
+		return now
+	}
+	return nil
 }
 
-func (c *call) followCatalog() {
-	was := c.catalog
-	now, err := c.host.Catalog()
-	if now == was || err != nil { // The next statement reports that error.
-		return
-	}
-	c.catalog = now
-	for i, declared := range c.variables {
-		if at := &c.values[i]; at.shape != nil {
-			c.reshapeRecord(was, at)
-		} else if !now.SameFields(was, declared.typ.OID) {
-			*at = value{scalar: now.Reshaped(was, declared.typ.OID, *at.packed())}
-		}
-	}
+// isOutdated tells whether the type of a parameter has got other attributes since the call began.
+func (a *arguments) isOutdated(number int) bool {
+	return a.later != nil && !a.later.SameFields(a.call.catalog, a.statement.Params[number-1])
 }
 
-// reshapeRecord does so for one record. A field whose attribute has got another type keeps its own.
-func (c *call) reshapeRecord(was *catalog.Catalog, at *value) {
-	old := at.shape
-	for i, f := range old.fields {
-		at.fields[i] = c.catalog.Reshaped(was, f.Type.OID, at.fields[i])
+// presentShape returns the shape that the rows of a composite type have now.
+func (c *call) presentShape(s *shape) *shape {
+	if of := c.definitionOf(s.typ); of != nil && of != s.of {
+		return c.shapeOf(FieldsOf(of), s.typ)
 	}
-	if old.attributes == nil || c.catalog.SameFields(was, old.typ) {
-		return
+	return s
+}
+
+// definitionOf returns the present one of a composite type, or nil.
+func (c *call) definitionOf(typ types.OID) *catalog.Relation {
+	if typ == 0 || c.catalog == nil {
+		return nil
 	}
-	columns := c.catalog.Composite(old.typ).LiveColumns()
-	fields, values := make([]Field, len(columns)), make([]types.Value, len(columns))
-	for i, column := range columns {
-		fields[i] = fieldOf(column)
-		if from := slices.Index(old.attributes, column.Num); from >= 0 {
-			fields[i].Type, values[i] = old.fields[from].Type, at.fields[from]
-		}
-	}
-	at.shape, at.fields = c.shapeOf(fields, old.typ), values
+	return cmp.Or(c.laterCatalog(), c.catalog).Composite(typ)
 }
 
 // attributesOf returns shape.attributes for some fields of the rows of a relation, which may be nil.

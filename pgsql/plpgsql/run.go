@@ -171,7 +171,7 @@ type call struct {
 	handled []*pgerr.Error
 	told    *pgerr.Error // the last error whose place has been added
 
-	// catalog has the attributes that the rows in its variables have. It is nil if there are no such variables.
+	// catalog is the one with which the call began. It is nil unless a variable may have composite values (reshape.go).
 	catalog *catalog.Catalog
 
 	caller *call       // the next one on the Stack, or nil
@@ -373,7 +373,6 @@ func (c *call) initialize(ctx context.Context, number int) error {
 		if err != nil {
 			return err
 		}
-		c.followTypes()
 		c.values[number] = value{shape: c.shapeOf(fields, typ), fields: make([]types.Value, len(fields))}
 	}
 	if v.initial == nil && v.check != nil {

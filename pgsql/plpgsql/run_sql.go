@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/settings"
@@ -31,7 +32,6 @@ const preparedMax = 4
 
 // prepared is an expression for the records as they are.
 func (c *call) prepared(e *expression) *prepared {
-	c.followTypes()
 	for i, p := range e.prepared {
 		if c.fits(e, p) {
 			if i > 0 {
@@ -74,8 +74,9 @@ func (c *call) record(m mention) record {
 
 // arguments are the parameters of a statement in a call. They implement expr.Variables.
 type arguments struct {
-	call    *call
-	sources []source
+	call      *call
+	statement *Statement
+	later     *catalog.Catalog // call.laterCatalog
 	// given, unless it is nil, has the value of the parameter with the number replaced.
 	given    *types.Value
 	replaced int
@@ -83,17 +84,17 @@ type arguments struct {
 
 // arguments returns those of a statement, which are valid until it is called again.
 func (c *call) arguments(st *Statement) *arguments {
-	c.current = arguments{call: c, sources: st.sources}
+	c.current = arguments{call: c, statement: st, later: c.laterCatalog()}
 	return &c.current
 }
 
 func (c *call) parameters(st *Statement) []types.Value { return c.arguments(st).all() }
 
 func (a *arguments) all() []types.Value {
-	if len(a.sources) == 0 {
+	if len(a.statement.sources) == 0 {
 		return nil
 	}
-	params := make([]types.Value, len(a.sources))
+	params := make([]types.Value, len(a.statement.sources))
 	for i := range params {
 		params[i] = *a.Value(i + 1)
 	}
@@ -102,7 +103,15 @@ func (a *arguments) all() []types.Value {
 
 // Value implements expr.Variables.
 func (a *arguments) Value(number int) *types.Value {
-	switch from := a.sources[number-1]; {
+	if a.isOutdated(number) {
+		return new(a.later.Reshaped(a.call.catalog, a.statement.Params[number-1], *a.kept(number)))
+	}
+	return a.kept(number)
+}
+
+// kept returns the value of a parameter as its variable has it.
+func (a *arguments) kept(number int) *types.Value {
+	switch from := a.statement.sources[number-1]; {
 	case number == a.replaced:
 		return a.given
 	case from.variable < 0:
@@ -116,7 +125,7 @@ func (a *arguments) Value(number int) *types.Value {
 
 // array returns the value that has the array of a parameter.
 func (a *arguments) array(number int) *value {
-	if from := a.sources[number-1]; from.field < 0 {
+	if from := a.statement.sources[number-1]; from.field < 0 && !a.isOutdated(number) {
 		return &a.call.values[from.variable]
 	}
 	return &value{scalar: *a.Value(number)}
@@ -284,7 +293,6 @@ func (c *call) set(ctx context.Context, to target, v *types.Value, from Type) er
 
 // tested assigns to a variable, and takes that back where its domain refuses the value: a handler may look at it.
 func (c *call) tested(ctx context.Context, number int, assign func() error) error {
-	c.followTypes()
 	check := c.variables[number].check
 	if check == nil {
 		return assign()
@@ -347,6 +355,9 @@ func (c *call) setRecord(number int, v types.Value, from Type) error {
 	if v.IsNull() {
 		return c.setRow(number, nil, nil)
 	}
+	if later := c.laterCatalog(); later != nil {
+		v = later.Reshaped(c.catalog, from.OID, v)
+	}
 	fields, row, err := readRecord(v)
 	if err != nil {
 		return err
@@ -388,7 +399,7 @@ func (c *call) setRowOf(number int, typ types.OID, fields []Field, row []types.V
 	at := &c.values[number]
 	at.given = fields != nil
 	if !c.variables[number].hasFields() {
-		if fields != nil && !at.shape.is(fields, typ) {
+		if fields != nil && (!at.shape.is(fields, typ) || at.shape.of != c.definitionOf(typ)) {
 			at.shape = c.shapeOf(fields, typ)
 		}
 		if at.shape != nil {
@@ -397,20 +408,21 @@ func (c *call) setRowOf(number int, typ types.OID, fields []Field, row []types.V
 		}
 		return nil
 	}
-	values := make([]types.Value, len(at.shape.fields))
+	to := c.presentShape(at.shape)
+	values := make([]types.Value, len(to.fields))
 	if row != nil {
 		if err := c.checkWidths(len(row), len(values)); err != nil {
 			return err
 		}
 	}
 	for i := range min(len(values), len(row)) {
-		v, err := c.convert(row[i], fields[i].Type, at.shape.fields[i].Type)
+		v, err := c.convert(row[i], fields[i].Type, to.fields[i].Type)
 		if err != nil {
 			return err
 		}
 		values[i] = v
 	}
-	at.fields = values
+	at.shape, at.fields = to, values
 	return nil
 }
 

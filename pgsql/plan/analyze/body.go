@@ -97,7 +97,7 @@ func (a *Analyzer) inlineBody(x *tree.Call) {
 	}
 	if columns := q.Visible(); len(columns) == 1 && tree.Inlinable(q) {
 		x.Body = a.bodyResult(f, q, x.OID)
-		sees := (f.Volatility == 'v' || a.names.Options.ScansNewest) && tree.ReadsTable(x.Body, nil) // another state than its statement does
+		sees := (f.Volatility == 'v' || a.names.Options.ScansNewest) && tree.ReadsTable(x.Body, nil) // It needs a snapshot of its own.
 		if tree.Separable(x) && !sees {
 			x.Strict = f.Strict && !tree.NullWith(x.Body, len(x.Args))
 			return

@@ -32,7 +32,7 @@ func (a *Analyzer) variableValue(v *ast.Variable, pos int) tree.Expr {
 	return row
 }
 
-// withPresentFields returns a row with the attributes that its type has now. Its statement may have waited for DDL.
+// withPresentFields returns a row with the attributes that its type has now. DDL may have changed these since the variable got its value.
 func (a *Analyzer) withPresentFields(v *ast.Variable) *ast.Variable {
 	if v.Attributes == nil || a.names.Catalog.Composite(types.OID(v.Type)) == nil {
 		return v

@@ -34,7 +34,7 @@ func (a *Analyzer) variable(s *Scope, ref *ast.ColumnRef) tree.Expr {
 	} else if v.Null && v.Type != 0 && !types.IsRow(types.OID(v.Type)) {
 		return &tree.Const{Base: tree.Typed(types.OID(v.Type), -1, ref.Pos())}
 	} else if v.Null && !ref.Star {
-		return &tree.Const{Base: tree.Typed(a.rowType(v), -1, ref.Pos())}
+		return &tree.Const{Base: tree.Typed(a.rowType(a.withPresentFields(v)), -1, ref.Pos())}
 	}
 	if a.body != nil {
 		return a.argument(&ast.ParamRef{At: ast.At(ref.Pos()), Number: v.Param})

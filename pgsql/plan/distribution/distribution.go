@@ -22,8 +22,8 @@ type Facts struct {
 
 	Off      Ways // that settings have turned off
 	Parallel Parallel
-	// Lacks has the stored names of indexes that the catalog has, and the transaction's snapshot has not. The name of a
-	// table stands for its NOT NULL constraints.
+	// Lacks has the stored names of indexes that the catalog has, and the transaction's snapshot has not. It also has the
+	// stored names of the tables that have got a NOT NULL constraint since that snapshot.
 	Lacks []string
 }
 
