@@ -26,7 +26,7 @@ type creation struct {
 
 func (s *schemas) tables() string { return "SELECT 1" }
 
-func (s *schemas) clients() int { return 1 }
+func (s *schemas) clients() int { return 2 }
 
 func (s *schemas) step(w *worker) {
 	s.mu.Lock()
