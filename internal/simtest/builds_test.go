@@ -185,7 +185,7 @@ func (c *cluster) interrupt(random *rand.Rand, sql string, fault, keys int, done
 		}
 	})
 	for !isClosed(ended) && leader.builtKeys() < keys { // A follower may apply the last pieces together with the entry.
-		time.Sleep(time.Millisecond)
+		time.Sleep(min(c.latency+time.Microsecond, time.Millisecond))
 	}
 	if isClosed(ended) {
 		c.t.Errorf("%s has ended before it had %d keys: %q", sql, keys, answer)
