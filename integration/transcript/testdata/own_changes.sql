@@ -1,4 +1,6 @@
 -- A block reads its own changes through every kind of index, across DDL and savepoints.
+CREATE SCHEMA own_changes;
+SET search_path = own_changes;
 CREATE TABLE heap (n int, s text, f float8, tags int[], span int4range);
 INSERT INTO heap SELECT g, 's' || g, g, ARRAY[g, g % 3], int4range(g, g + 1) FROM generate_series(1, 9) g;
 CREATE UNIQUE INDEX ON heap (s);
@@ -117,3 +119,5 @@ END $$;
 ALTER TABLE scratch ADD one int DEFAULT noted(), ADD id serial;
 INSERT INTO scratch (n) VALUES (0) RETURNING id;
 SELECT sum(one), (SELECT max(id) FROM notes) FROM scratch;
+SET client_min_messages = warning;
+DROP SCHEMA own_changes CASCADE;
