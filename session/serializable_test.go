@@ -199,3 +199,20 @@ func TestSerializableWorkersSkipEachOther(t *testing.T) {
 		}
 	})
 }
+
+// A write that has waited for a child takes its snapshot afterwards, so it must not reach a table that has left the parent by then.
+func TestSerializableWriteMissesAFormerChild(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := sqltest.Start(t, 1).Nodes[0]
+		n.Query("CREATE TABLE base (n int); CREATE TABLE heir () INHERITS (base); INSERT INTO heir VALUES (0)")
+		leaving, writer, answer := n.Connect(), n.Connect(), make(chan string)
+		must(t, leaving, "BEGIN; UPDATE base SET n = 1; ALTER TABLE heir NO INHERIT base")
+		must(t, writer, "BEGIN ISOLATION LEVEL SERIALIZABLE")
+		go func() { answer <- sqltest.Run(writer, "UPDATE base SET n = n + 1 RETURNING n") }()
+		time.Sleep(time.Second)
+		must(t, leaving, "COMMIT")
+		if got := <-answer; got != "" {
+			t.Errorf("the UPDATE gives %q, want no row", got)
+		}
+	})
+}
