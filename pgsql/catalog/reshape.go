@@ -28,9 +28,18 @@ func (c *Catalog) Reshaped(was *Catalog, oid types.OID, v types.Value) types.Val
 
 // SameFields tells whether all composite types within a type have the attributes that they have in another catalog. A dropped type counts as the same.
 func (c *Catalog) SameFields(other *Catalog, oid types.OID) bool {
+	return !types.IsDeclared(oid) || c.sameFields(other, oid, map[types.OID]bool{})
+}
+
+// sameFields passes over the types that it has seen. A type may be within another in exponentially many ways.
+func (c *Catalog) sameFields(other *Catalog, oid types.OID, seen map[types.OID]bool) bool {
 	was, is := other.Composite(oid), c.Composite(oid)
-	return was == nil || is == nil || slices.EqualFunc(was.LiveColumns(), is.LiveColumns(), func(a, b *Column) bool {
-		return a.Num == b.Num && a.Name == b.Name && a.Type == b.Type && a.Typmod == b.Typmod && c.SameFields(other, a.Type)
+	if was == nil || is == nil || seen[oid] {
+		return true
+	}
+	seen[oid] = true
+	return slices.EqualFunc(was.LiveColumns(), is.LiveColumns(), func(a, b *Column) bool {
+		return a.Num == b.Num && a.Name == b.Name && a.Type == b.Type && a.Typmod == b.Typmod && c.sameFields(other, a.Type, seen)
 	})
 }
 
