@@ -38,6 +38,8 @@
 // DDL is an edit of the catalog in memory, which later statements and COMMIT lay over the newest catalog (schema.go). Queries of the
 // executor validate and rewrite its tables, once (ddl.go). Package catalogrows shows the edits to queries of the system catalogs.
 //
+// An UPDATE of several unique keys gives up its later rows before it waits for a key, and then begins again (lockedahead.go).
+//
 // Outside of a block, a write that names its rows by key or VALUES and fires no trigger is put off until its transaction ends (held.go). It then
 // runs without the locks of steps 4 and 6, and relies on the conditions of its entry. If apply refuses that entry, the write runs again (attempt.go).
 //

@@ -196,18 +196,19 @@ func (p *Plan) OnlyQueries() bool {
 	return p.Modify == nil && (p.Kind == plan.Read || p.Kind == plan.Copy)
 }
 
-// RekeysSeveral tells whether a write may give several stored rows new unique keys, and has no effect before it stores the first of them.
+// RekeysSeveral tells whether a write may give several stored rows new unique keys, and can begin again unnoticed until it stores the first of them.
 func (p *Plan) RekeysSeveral() bool {
-	measured := p.Planned != nil && p.Planned.Shown != nil
-	ofTarget := slices.DeleteFunc(slices.Clone(p.Locks), func(l tree.RowLock) bool { return l.Relation != p.Target })
-	if p.Bounded || p.Volatile || p.Effects.Has(effect.Calls|effect.Draws) || measured || len(ofTarget) != 1 { // A second lock is that of a sub-query, which has to stay.
-		return false
-	} else if len(p.Modify.Stages) != 1 || len(p.Modify.Stages[0].Changes) != 1 {
+	stages := p.Modify.Stages
+	if p.Bounded || len(stages) != 1 || len(stages[0].Changes) != 1 {
 		return false
 	}
-	stage := &p.Modify.Stages[0]
-	change := stage.Changes[0]
-	forStatement := func(t plan.RowTrigger) bool { return t.Type&catalog.ForEachRow == 0 }
-	return change.Event == catalog.OnUpdate && change.Members == nil && !stage.Interleaves && !slices.ContainsFunc(change.Triggers, forStatement) &&
-		slices.ContainsFunc(p.parts, func(part *Plan) bool { return len(part.Keys) > 0 })
+	change, givesKeys := stages[0].Changes[0], func(part *Plan) bool { return len(part.Keys) > 0 }
+	if change.Event != catalog.OnUpdate || change.Members != nil || !slices.ContainsFunc(p.parts, givesKeys) {
+		return false
+	}
+	forStatement := func(t plan.RowTrigger) bool { return !t.Type.Has(catalog.ForEachRow) }
+	hasEffects := p.Volatile || p.Effects.Has(effect.Calls|effect.Draws) || stages[0].Interleaves || slices.ContainsFunc(change.Triggers, forStatement)
+	measured := p.Planned != nil && p.Planned.Shown != nil
+	ofTarget := slices.DeleteFunc(slices.Clone(p.Locks), func(l tree.RowLock) bool { return l.Relation != p.Target })
+	return !hasEffects && !measured && len(ofTarget) == 1 // A second lock is that of a sub-query, which has to stay.
 }
