@@ -6,7 +6,7 @@ import "hash/fnv"
 const NodeMarksEnd = 1 << 10
 
 // NodeMark is the number of a relation that stands for a node in Entry.Writes and Entry.Unchanged: it is written when
-// the node loses its locks. Two nodes that share one only hand in their locks more often.
+// the node loses its locks. If two nodes share one, the failure of either also refuses the open large transactions of the other.
 func NodeMark(id string) uint32 {
 	h := fnv.New32a()
 	h.Write([]byte(id))
