@@ -21,7 +21,7 @@ CREATE TABLE part (LIKE reading) PARTITION BY RANGE (sensor); CREATE TABLE part_
 CREATE TABLE part_low PARTITION OF part FOR VALUES FROM (0) TO (20); CREATE TABLE part_rest PARTITION OF part DEFAULT; INSERT INTO part TABLE reading`
 
 func startReadings(t *testing.T) (*sqltest.Node, *pgconn.PgConn) {
-	n := sqltest.StartWith(t, 1, sqltest.Options{Unchecked: true}).Nodes[0] // Commits have to be quick, to fall between the starts of two workers.
+	n := sqltest.StartWith(t, 1, sqltest.Options{Unchecked: testing.Short()}).Nodes[0] // In make race the comparison of 150 commits takes many minutes.
 	n.Query(readings)
 	n.Query("ANALYZE")
 	conn := n.Connect()
