@@ -74,6 +74,8 @@ type read struct {
 	draws *execution
 	// sawUndone tells that ROLLBACK TO has undone some of these changes, so that the query cannot give the same result again (undone.go).
 	sawUndone bool
+	// searches has the queries that are compared in its place, by table. Their digests hold for each state that the transaction takes.
+	searches map[uint32]*changeset.Expectation
 
 	// digest is that of its rows, or of those that it has given its writer. It is complete once done is set.
 	digest uint64

@@ -7,6 +7,7 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/txn/changeset"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
 )
@@ -82,17 +83,23 @@ func (rs *readSet) keep(to *mark, undone []uint32) {
 // sameSearches tells whether all stored rows that a query may have read are the same in a newer state.
 func (rs *readSet) sameSearches(ctx context.Context, r *read, newer *state) (bool, error) {
 	t := rs.tx
+	if r.searches == nil {
+		r.searches = map[uint32]*changeset.Expectation{}
+	}
 	for _, oid := range r.tables {
 		if !t.node.Store.Changed([]uint32{oid}, t.state.Index) {
 			continue
 		} else if oid < catalog.FirstUserOID || !rs.isStoredAsPlanned(r.plan, oid) {
 			return false, nil
 		}
-		x, err := rs.searchOf(ctx, r, r.plan.Catalog.RelationByOID(oid))
-		if err != nil {
-			return false, err
+		if r.searches[oid] == nil {
+			x, err := rs.searchOf(ctx, r, r.plan.Catalog.RelationByOID(oid))
+			if err != nil {
+				return false, err
+			}
+			r.searches[oid] = &x
 		}
-		if digest, _, err := t.digest(ctx, newer, &x); err != nil || !bytes.Equal(digest, x.Expect) {
+		if digest, _, err := t.digest(ctx, newer, r.searches[oid]); err != nil || !bytes.Equal(digest, r.searches[oid].Expect) {
 			return false, err
 		}
 	}

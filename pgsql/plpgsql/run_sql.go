@@ -76,7 +76,7 @@ func (c *call) record(m mention) record {
 type arguments struct {
 	call      *call
 	statement *Statement
-	later     *catalog.Catalog // call.laterCatalog
+	later     *catalog.Catalog // call.laterCatalog, if a parameter may have rows
 	// given, unless it is nil, has the value of the parameter with the number replaced.
 	given    *types.Value
 	replaced int
@@ -84,7 +84,10 @@ type arguments struct {
 
 // arguments returns those of a statement, which are valid until it is called again.
 func (c *call) arguments(st *Statement) *arguments {
-	c.current = arguments{call: c, statement: st, later: c.laterCatalog()}
+	c.current = arguments{call: c, statement: st}
+	if slices.ContainsFunc(st.Params, types.IsDeclared) {
+		c.current.later = c.laterCatalog()
+	}
 	return &c.current
 }
 

@@ -40,6 +40,8 @@ type Plan struct {
 	// ChildAndParent tells that the table of a write which may be optimistic is at both ends of foreign keys. Apply only counts violations, so a new
 	// row that is the parent of an old orphan would make up for the parent that it lacks itself.
 	ChildAndParent bool
+	// RekeysSeveral tells that a write may give several stored rows new unique keys, and can begin again unnoticed until it stores the first of them.
+	RekeysSeveral bool
 
 	Kin
 
@@ -122,6 +124,7 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 				p.ChildAndParent = p.ChildAndParent || (st.Temporary || len(part.Parents) > 0) && len(cat.ReferencingForeignKeys(st.Target)) > 0
 			}
 		}
+		p.RekeysSeveral = p.rekeysSeveral()
 	}
 	return p
 }

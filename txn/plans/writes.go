@@ -196,8 +196,8 @@ func (p *Plan) OnlyQueries() bool {
 	return p.Modify == nil && (p.Kind == plan.Read || p.Kind == plan.Copy)
 }
 
-// RekeysSeveral tells whether a write may give several stored rows new unique keys, and can begin again unnoticed until it stores the first of them.
-func (p *Plan) RekeysSeveral() bool {
+// rekeysSeveral computes Plan.RekeysSeveral.
+func (p *Plan) rekeysSeveral() bool {
 	stages := p.Modify.Stages
 	if p.Bounded || len(stages) != 1 || len(stages[0].Changes) != 1 {
 		return false
