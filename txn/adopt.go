@@ -97,8 +97,8 @@ func (k *keptSnapshot) plan(ctx context.Context, p *Portal) error {
 	return err
 }
 
-// oldNulls returns the stored names of those tables of a statement in which a state may have rows from before a NOT NULL constraint.
-func (k *keptSnapshot) oldNulls(s *state, p *plans.Plan) (names []string) {
+// oldNulls returns those tables of a statement in which a state may have rows from before a NOT NULL constraint.
+func (k *keptSnapshot) oldNulls(s *state, p *plans.Plan) (tables []uint32) {
 	if t := k.tx; !t.hasSnapshot() || s != t.state || s.catalog == p.Catalog {
 		return nil
 	}
@@ -109,10 +109,10 @@ func (k *keptSnapshot) oldNulls(s *state, p *plans.Plan) (names []string) {
 			return c.NotNull && (old == nil || !old.NotNull)
 		}
 		if was != nil && is != nil && slices.ContainsFunc(is.Columns, isStricter) && k.tx.node.Store.Changed([]uint32{oid}, s.Index) {
-			names = append(names, is.Physical)
+			tables = append(tables, oid)
 		}
 	}
-	return names
+	return tables
 }
 
 // committedUnder returns a catalog of the transaction without its own DDL.

@@ -32,10 +32,10 @@ func (c *Client) FactsOf(ctx context.Context, p *Portal) (*distribution.Facts, e
 	return facts, err
 }
 
-// planned returns the plan by which the executor runs the query of a portal on a source. lacks is what the caller knows of distribution.Facts.Lacks.
-func (c *Client) planned(ctx context.Context, p *Portal, source resultset.Source, lacks []string) (*planner.Query, error) {
-	query := p.Planned
-	if lacks == nil {
+// planned returns the plan by which the executor runs the query of a portal on a source. oldNulls is distribution.Lacks.NotNulls.
+func (c *Client) planned(ctx context.Context, p *Portal, source resultset.Source, oldNulls []uint32) (*planner.Query, error) {
+	query, lacks := p.Planned, distribution.Lacks{NotNulls: oldNulls}
+	if oldNulls == nil {
 		query = cmp.Or(query, p.Plan.Planned)
 	}
 	for ; ; query = nil {
@@ -56,7 +56,7 @@ func (c *Client) planned(ctx context.Context, p *Portal, source resultset.Source
 		if err != nil || missing == nil {
 			return query, err
 		}
-		lacks = append(lacks, missing...)
+		lacks.Indexes = append(lacks.Indexes, missing...)
 	}
 }
 

@@ -22,9 +22,20 @@ type Facts struct {
 
 	Off      Ways // that settings have turned off
 	Parallel Parallel
-	// Lacks has the stored names of indexes that the catalog has, and the transaction's snapshot has not. It also has the
-	// stored names of the tables that have got a NOT NULL constraint since that snapshot.
-	Lacks []string
+	Lacks    Lacks
+}
+
+// Lacks is what the catalog has, and the transaction's older snapshot has not.
+type Lacks struct {
+	// Indexes has the stored names of newer indexes.
+	Indexes []string
+	// NotNulls has the OIDs of the tables with a newer NOT NULL constraint.
+	NotNulls []uint32
+}
+
+// Equal tells whether two snapshots lack the same.
+func (l Lacks) Equal(other Lacks) bool {
+	return slices.Equal(l.Indexes, other.Indexes) && slices.Equal(l.NotNulls, other.NotNulls)
 }
 
 // Parallel is what the settings say about parallel plans.

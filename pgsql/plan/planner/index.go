@@ -64,7 +64,7 @@ func (s *scan) allIndexes(p *planner) []*index {
 	for _, def := range s.table.Indexes {
 		if def.Physical == "" && def.Primary {
 			own.name, own.primary = def.Name, true
-		} else if def.Physical != "" && !def.Invalid && !slices.Contains(p.Facts.Lacks, def.Physical) {
+		} else if def.Physical != "" && !def.Invalid && !slices.Contains(p.Facts.Lacks.Indexes, def.Physical) {
 			s.indexes = append(s.indexes, s.indexOf(p, def, rowid))
 		}
 	}

@@ -65,7 +65,7 @@ func (p *planner) independentKeys(keys []sortKey) []sortKey {
 func (e *tableEntry) uniqueKeyAmong(p *planner, keys []sortKey) (fewest expr.Slots) {
 	cat := p.Common.Collations.Catalog
 	for _, def := range e.Relation.Indexes {
-		if !def.Immediate() || def.Invalid || def.Where != "" || def.HasColumn(0) || slices.Contains(p.Facts.Lacks, def.Physical) {
+		if !def.Immediate() || def.Invalid || def.Where != "" || def.HasColumn(0) || slices.Contains(p.Facts.Lacks.Indexes, def.Physical) {
 			continue
 		}
 		var slots []expr.Slot

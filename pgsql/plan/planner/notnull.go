@@ -59,5 +59,5 @@ func neverMet(quals []*expr.Expr) bool {
 
 // hasOldNulls tells whether the snapshot is from before a NOT NULL constraint of a table.
 func (p *planner) hasOldNulls(table *catalog.Relation) bool {
-	return slices.Contains(p.Facts.Lacks, table.Physical)
+	return slices.Contains(p.Facts.Lacks.NotNulls, table.OID)
 }

@@ -170,7 +170,7 @@ func (p *planner) assumeSettings() {
 	}
 	off, cursor, generic, lacks, parallel := p.Facts.Off, p.Facts.Cursor, len(p.Facts.Params) == 0, p.Facts.Lacks, p.Facts.Parallel
 	p.assume(func(f *distribution.Facts) bool {
-		return f.Off == off && f.Cursor == cursor && (len(f.Params) == 0) == generic && slices.Equal(f.Lacks, lacks) && f.Parallel == parallel
+		return f.Off == off && f.Cursor == cursor && (len(f.Params) == 0) == generic && f.Lacks.Equal(lacks) && f.Parallel == parallel
 	})
 }
 
