@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/exec/rowstore"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 )
 
 // LockRows locks the rows of some tables that each row of its input comes from. Where another transaction has changed one of
@@ -170,6 +171,8 @@ type lockRows struct {
 	batch                     Batch
 	given                     int64
 	exhausted                 bool
+	// refused, unless it is nil, is shown the first candidate of a request that has failed for a conflict.
+	refused func()
 }
 
 func (n *LockRows) open(r *Run) iterator {
@@ -192,7 +195,12 @@ func (it *lockRows) next() bool {
 			if it.readCandidates(); len(b.Candidates) == 0 {
 				return false
 			}
-			expr.Check(it.r.Locker.Lock(b))
+			err := it.r.Locker.Lock(b)
+			if err != nil && it.refused != nil && b.Candidates[0].record != nil && pgerr.Code(err) == pgerr.SerializationFailure {
+				rowstore.Cut(b.Candidates[0].record, it.r.Slots, it.Slots)
+				it.refused()
+			}
+			expr.Check(err)
 			continue
 		}
 		c := &b.Candidates[0]

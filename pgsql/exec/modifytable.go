@@ -70,7 +70,10 @@ type Writer interface {
 // Turn lets a Writer compute the clauses of an action.
 type Turn struct {
 	*Action
-	it *modifyTable
+	// Refused tells that the statement is about to fail for a conflict. PostgreSQL tests the new row before it finds that conflict, so
+	// the Writer may still report a violation. It must store nothing.
+	Refused bool
+	it      *modifyTable
 }
 
 // Passes tells whether a row meets the check with a number.
@@ -81,7 +84,7 @@ func (t Turn) Passes(check int, row Row) (passes bool, err error) {
 }
 
 // OnConflict returns the turn of the row that is in the way of a new one.
-func (t Turn) OnConflict() Turn { return Turn{t.Conflict, t.it} }
+func (t Turn) OnConflict() Turn { return Turn{Action: t.Conflict, it: t.it} }
 
 // Updates tells of such a turn whether the row is to be updated.
 func (t Turn) Updates(rival, excluded Row) (updates bool, err error) {
@@ -125,7 +128,11 @@ type modifyTable struct {
 func (n *ModifyTable) open(r *Run) iterator {
 	width := len(n.Row.Columns)
 	values := make([]types.Value, 2*width)
-	return &modifyTable{ModifyTable: n, r: r, input: n.Input.open(r), old: values[:width], new: values[width:]}
+	it := &modifyTable{ModifyTable: n, r: r, input: n.Input.open(r), old: values[:width], new: values[width:]}
+	if locking, ok := it.input.(*lockRows); ok {
+		locking.refused = func() { it.turn(true) }
+	}
+	return it
 }
 
 // rewind does nothing, for a statement writes once.
@@ -143,7 +150,7 @@ func (it *modifyTable) next() bool {
 		if it.ended {
 			return false
 		} else if it.ended = !it.input.next(); !it.ended {
-			it.turn()
+			it.turn(false)
 		} else if w != nil {
 			expr.Check(w.End(it.Actions))
 		}
@@ -156,7 +163,7 @@ func (it *modifyTable) next() bool {
 	return true
 }
 
-func (it *modifyTable) turn() {
+func (it *modifyTable) turn(refused bool) {
 	f, action := &it.r.Frame, &it.Actions[0]
 	if it.Counters != nil {
 		it.Counters.Given++
@@ -187,7 +194,7 @@ func (it *modifyTable) turn() {
 		it.r.Witness(it.new)
 	}
 	if it.r.Writer != nil {
-		expr.Check(it.r.Writer.Write(Turn{action, it}, old, it.new))
+		expr.Check(it.r.Writer.Write(Turn{action, refused, it}, old, it.new))
 	}
 }
 

@@ -157,8 +157,22 @@ func (r *run) Write(t exec.Turn, old exec.Row, new []types.Value) (err error) {
 	}
 	if r.failure != nil {
 		return r.failure
+	} else if t.Refused {
+		return r.testRefused(e)
 	}
 	return r.turn(e)
+}
+
+// testRefused tests the new values of a row that is not locked. PostgreSQL locks a row first if a BEFORE trigger is to see it.
+func (r *run) testRefused(e event) error {
+	locksFirst := func(t plan.RowTrigger) bool { return t.Type.Has(catalog.Before) && t.Type.Has(catalog.ForEachRow) }
+	if e.Event != catalog.OnUpdate || e.Members != nil || slices.ContainsFunc(e.Triggers, locksFirst) {
+		return nil
+	}
+	if err := r.generate(e); err != nil {
+		return err
+	}
+	return r.verify(e)
 }
 
 // turn changes one row.
