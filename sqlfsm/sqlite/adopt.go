@@ -51,28 +51,44 @@ func (c *Conn) AllowNullKeys(table string) (there bool, err error) {
 // After an error nothing has changed.
 func (c *Conn) AdoptIndex(keys, definition string) error {
 	return c.schema.redefine(func() error {
-		table, _, _ := IndexTerms(definition)
-		name, _ := IndexHead(definition)
 		stored, err := c.keyOrder(keys)
 		if err != nil {
 			return err
 		}
-		c.schema.alters(keys)
-		c.schema.alters(table)
-		cookie, err := c.schema.write("UPDATE sqlite_schema SET rowid = (SELECT max(rowid) + 1 FROM sqlite_schema), "+
-			"type = 'index', name = ?2, tbl_name = ?3, sql = ?4 WHERE type = 'table' AND name = ?1", keys, name, table, definition)
-		if err != nil {
+		if err := c.turnIntoIndex(keys, definition); err != nil {
 			return err
 		}
-		if err := c.schema.parseAgain(map[string]bool{keys: true, table: true}, cookie); err != nil {
-			return err
-		}
+		name, _ := IndexHead(definition)
 		order, err := c.keyOrder(name)
 		if err == nil && (len(stored) == 0 || !slices.Equal(order, stored[:len(stored)-1])) {
 			err = definitionError("the keys are in another order than those of the index: " + keys)
 		}
 		return err
 	})
+}
+
+// AddEmptyIndex is CREATE INDEX, but the index gets no entries.
+func (c *Conn) AddEmptyIndex(definition string) error {
+	const keys = "polyreme_no_keys"
+	return c.schema.redefine(func() error {
+		if err := c.Exec("CREATE TABLE " + keys + " (k PRIMARY KEY) WITHOUT ROWID"); err != nil {
+			return err
+		}
+		return c.turnIntoIndex(keys, definition)
+	})
+}
+
+func (c *Conn) turnIntoIndex(keys, definition string) error {
+	table, _, _ := IndexTerms(definition)
+	name, _ := IndexHead(definition)
+	c.schema.alters(keys)
+	c.schema.alters(table)
+	cookie, err := c.schema.write("UPDATE sqlite_schema SET rowid = (SELECT max(rowid) + 1 FROM sqlite_schema), "+
+		"type = 'index', name = ?2, tbl_name = ?3, sql = ?4 WHERE type = 'table' AND name = ?1", keys, name, table, definition)
+	if err != nil {
+		return err
+	}
+	return c.schema.parseAgain(map[string]bool{keys: true, table: true}, cookie)
 }
 
 // Triggers returns the names of those of a table, sorted.

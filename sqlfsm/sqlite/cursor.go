@@ -17,7 +17,7 @@ import (
 // SQLite loads the pages and moves between them. Within a page the cells are read here, and so are the keys of an index
 // compared: that spares the calls for each row. https://sqlite.org/fileformat2.html#b_tree_pages
 //
-// The connection must not change the tree while the cursor is open.
+// Nothing but an Editor of this very cursor may change the tree while it is open.
 type treeCursor struct {
 	conn   *Conn
 	p      uintptr // the BtCursor; 0 once it is closed
@@ -39,15 +39,21 @@ type treeCursor struct {
 
 var errDamagedCell = failCode(lib.SQLITE_CORRUPT, "read a cell")
 
-func (k *treeCursor) open() error {
+func (k *treeCursor) open(flags int32) error {
+	if k.p = libc.Xcalloc(k.conn.tls, 1, libc.Tsize_t(cursorSize(k.conn.tls))); k.p == 0 {
+		return errNoMemory
+	}
 	var keys uintptr
 	if k.fields > 0 {
 		keys = k.p // SQLite asks only that there is a description of the keys: it compares none for this cursor
 	}
-	return cursorError(openCursor(k.conn.tls, k.conn.tree(), k.root, 0, keys, k.p))
+	return cursorError(openCursor(k.conn.tls, k.conn.tree(), k.root, flags, keys, k.p))
 }
 
 func (k *treeCursor) close() {
+	if k.p == 0 {
+		return
+	}
 	closeCursor(k.conn.tls, k.p)
 	libc.Xfree(k.conn.tls, k.p)
 	k.freeSpare()

@@ -51,28 +51,33 @@ func (r *Reading) Has(tree *storage.Tree) bool {
 
 // Open implements storage.Snapshot.
 func (r *Reading) Open(tree *storage.Tree, use storage.Use) (storage.Cursor, error) {
-	c := r.conn
-	k := &treeCursor{conn: c, tree: tree, use: use}
+	k := &treeCursor{conn: r.conn, tree: tree, use: use}
+	if err := k.findRoot(); err != nil {
+		return nil, err
+	}
+	r.cursors = append(r.cursors, k)
+	return k, k.open(0)
+}
+
+// findRoot looks the tree of a new cursor up in the parsed schema.
+func (k *treeCursor) findRoot() error {
+	c, tree := k.conn, k.tree
 	if tree.Keys == nil {
 		if k.table = c.tableNamed(tree.Name); k.table == nil || k.table.Ftnum == 0 {
-			return nil, definitionError("no such table: " + tree.Name)
+			return definitionError("no such table: " + tree.Name)
 		}
 		k.root = k.table.Ftnum
 	} else {
 		if k.index = c.indexNamed(tree.Name); k.index == nil {
-			return nil, definitionError("no such index: " + tree.Name)
+			return definitionError("no such index: " + tree.Name)
 		}
 		if !hasKeys(k.index, tree.Keys) {
-			return nil, definitionError(fmt.Sprintf("index %s is in another order than the catalog says", tree.Name))
+			return definitionError(fmt.Sprintf("index %s is in another order than the catalog says", tree.Name))
 		}
 		k.table, k.root, k.fields = at[lib.TTable](k.index.FpTable), k.index.Ftnum, int(k.index.FnColumn)
 
 	}
-	if k.p = libc.Xcalloc(c.tls, 1, libc.Tsize_t(cursorSize(c.tls))); k.p == 0 {
-		return nil, errNoMemory
-	}
-	r.cursors = append(r.cursors, k)
-	return k, k.open()
+	return nil
 }
 
 // Pages implements storage.Snapshot.

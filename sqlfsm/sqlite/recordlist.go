@@ -3,6 +3,7 @@ package sqlite
 import (
 	"encoding/binary"
 	"math"
+	"slices"
 
 	"polyreme/pgsql/types"
 )
@@ -11,13 +12,27 @@ import (
 
 // AppendRecord adds the record of some values to a list. rowid is 0 for a tree that has none.
 func AppendRecord(list []byte, rowid int64, values []types.Value) []byte {
-	header, body := 0, 0
+	header, body := recordSize(values)
+	return appendFields(binary.AppendVarint(binary.AppendUvarint(list, uint64(header+body)), rowid), header, values)
+}
+
+// Record appends the bare record of some values.
+func Record(dst []byte, values []types.Value) []byte {
+	header, body := recordSize(values)
+	return appendFields(slices.Grow(dst, header+body), header, values)
+}
+
+func recordSize(values []types.Value) (header, body int) {
 	for i := range values {
 		serial := serialType(&values[i])
 		header, body = header+varintSize(serial), body+serialSize(serial)
 	}
 	header += varintSize(uint64(header + varintSize(uint64(header)))) // The size of the header counts itself.
-	list = appendVarint(binary.AppendVarint(binary.AppendUvarint(list, uint64(header+body)), rowid), uint64(header))
+	return header, body
+}
+
+func appendFields(list []byte, header int, values []types.Value) []byte {
+	list = appendVarint(list, uint64(header))
 	for i := range values {
 		list = appendVarint(list, serialType(&values[i]))
 	}

@@ -62,29 +62,37 @@ func firstCellFrom(page *lib.TMemPage, rowid int64, in rowidRange) (int, rowidRa
 	return low, in
 }
 
-// seekRow is Seek in a table. It stays in the leaf of its last search if that has the rowid.
+// seekRow is Seek in a table.
 func (k *treeCursor) seekRow(rowid int64, beyond, backward bool) (bool, error) {
+	cell, there, err := k.toLeaf(rowid)
+	if cell < 0 {
+		return false, err
+	} else if there && beyond != backward {
+		cell++
+	}
+	return k.besideBoundary(cell, backward)
+}
+
+// toLeaf goes to the leaf that has a rowid or would get it, and stays in that of the last search if it can. It returns the first cell that is not before
+// the rowid, or -1 for an empty table and with an error.
+func (k *treeCursor) toLeaf(rowid int64) (cell int, there bool, err error) {
 	b, in := at[lib.TBtCursor](k.p), k.leaf.rowidRange
 	if b.FeState != lib.CURSOR_VALID || at[lib.TMemPage](b.FpPage).Fpgno != k.leaf.page || rowid <= in.above || rowid > in.upTo {
 		if found, err := k.toRoot(); !found {
-			return false, err
+			return -1, false, err
 		}
 		in = allRowIDs
 	}
 	page := at[lib.TMemPage](b.FpPage)
 	for ; page.Fleaf == 0; page = at[lib.TMemPage](b.FpPage) {
-		var cell int
 		cell, in = firstCellFrom(page, rowid, in)
 		if err := k.toChild(cell); err != nil {
-			return false, err
+			return -1, false, err
 		}
 	}
 	k.leaf = knownLeaf{page.Fpgno, in}
-	cell, in := firstCellFrom(page, rowid, in)
-	if there := cell < int(page.FnCell) && in.upTo == rowid; there && beyond != backward {
-		cell++
-	}
-	return k.besideBoundary(cell, backward)
+	cell, in = firstCellFrom(page, rowid, in)
+	return cell, cell < int(page.FnCell) && in.upTo == rowid, nil
 }
 
 // RowIDAhead implements storage.Cursor by the pages above the entry's. A cell of such a page has the greatest rowid of its child,

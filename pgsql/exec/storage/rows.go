@@ -22,11 +22,18 @@ type Rows struct {
 }
 
 // OpenRows returns Rows with so many slots. The statistics do not count them.
-func OpenRows(s Snapshot, table *Tree, columns []Column, slots int) (r *Rows, err error) {
-	r = &Rows{Values: make([]types.Value, slots)}
-	if r.Cursor, err = s.Open(table, Fetching); err == nil {
-		r.fields, err = r.Select(columns)
+func OpenRows(s Snapshot, table *Tree, columns []Column, slots int) (*Rows, error) {
+	c, err := s.Open(table, Fetching)
+	if err != nil {
+		return new(Rows), err
 	}
+	return RowsOf(c, columns, slots)
+}
+
+// RowsOf is OpenRows for a cursor that is open.
+func RowsOf(c Cursor, columns []Column, slots int) (r *Rows, err error) {
+	r = &Rows{Cursor: c, Values: make([]types.Value, slots)}
+	r.fields, err = c.Select(columns)
 	return r, err
 }
 
