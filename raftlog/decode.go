@@ -179,7 +179,7 @@ func (d *Decoder) operation(r *reader, o *Operation) {
 	if flags&opTable != 0 {
 		o.Table = d.intern(r.bytes())
 	}
-	if flags&opChange != 0 {
+	if flags&opChange != 0 || o.Kind == OpWrite {
 		d.change(r, o)
 	} else if o.SQL = d.intern(r.bytes()); o.Verb > len(o.SQL) {
 		r.fail("verb")
@@ -202,7 +202,7 @@ func (d *Decoder) operation(r *reader, o *Operation) {
 // change reads the RowChange of an operation.
 func (d *Decoder) change(r *reader, o *Operation) {
 	made, err := d.changes.decode(r.bytes())
-	if err != nil || o.Kind != OpChangeRow {
+	if err != nil || o.Kind != made.Kind {
 		r.fail("row change")
 		return
 	}

@@ -1,6 +1,7 @@
 package raftlog
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -54,7 +55,9 @@ func (s *Store) Describe(index Index, textBytes int, params bool) (Description, 
 				bytes += len(p.Bytes)
 			}
 			what := o.SQL
-			if what == "" {
+			if o.Kind == OpWrite {
+				what = [...]string{Insert: "INSERT INTO ", Update: "UPDATE ", Delete: "DELETE FROM "}[o.Change.Action] + cmp.Or(o.Change.Tree, o.Table)
+			} else if what == "" {
 				what = o.Kind.String()
 			} else if len(what) > textBytes {
 				what = strings.ToValidUTF8(what[:textBytes], "") + "…"

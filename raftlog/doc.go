@@ -74,13 +74,15 @@
 //	relation  uvarint
 //	action    byte     0 insert, 1 update, 2 delete
 //	hash      byte     0 row_hash, 1 row_digest
-//	flags     byte     1 from last, 2 moves
+//	flags     byte     1 from last, 2 moves, 4 for update; from version 8 on 8 of an OpWrite, 16 numbered, 32 keys
 //	old, new  uvarint count, then for columns with consecutive numbers uvarint first, uvarint count,
 //	          and for a hidden column 0 and its name as a string
+//	drawn     uvarint (flag 8)
+//	tree      string (flag 8)
 //
-// An OpChangeRow is the other form of a step: not the statement, but the rows that it changed
-// where it ran. A RowChange says what the parameters of each row are. Before version 7 the log has the
-// INSERT, UPDATE or DELETE that nodes make of it now, and so it has for the scratch tables of DDL. Each
+// The log has not the statement of a client, but the rows that it changed where it ran. A RowChange says what the parameters of each
+// row are. From version 8 on the operation is an OpWrite. Before that it is an OpChangeRow, of which each node makes an
+// INSERT, UPDATE or DELETE; before version 7 the log has that text. Each
 // set of parameters has to change one row; anything else is a conflict. Foreign keys do not act,
 // for what they did is among the changes, and are satisfied at the end of the entry. Where the rows
 // are too many for the entry they go ahead of it, and an OpApplyPatch takes their place.

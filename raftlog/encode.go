@@ -1,6 +1,7 @@
 package raftlog
 
 import (
+	"cmp"
 	"encoding/binary"
 	"math"
 
@@ -62,7 +63,7 @@ func EncodeEntry(e *Entry) []byte { return EncodeEntryAs(Newest, e) }
 
 // EncodeEntryAs is EncodeEntry for a cluster in which a version is in force.
 func EncodeEntryAs(version Version, e *Entry) []byte {
-	if !version.Has(TypedOperations) {
+	if version = cmp.Or(e.Format, version); !version.Has(TypedOperations) {
 		e = e.disguised()
 	}
 	return appendEntry(make([]byte, 0, e.SizeMax()), version, e)
@@ -157,10 +158,13 @@ func appendBrought(dst []byte, flags uint64, e *Entry) []byte {
 func AppendOperation(dst []byte, o *Operation) []byte { return appendOperation(dst, Newest, o) }
 
 func appendOperation(dst []byte, version Version, o *Operation) []byte {
+	if !version.Has(TreeWrites) {
+		o = o.inFormat7()
+	}
 	flags := bitIf(o.Counts, opCounts) | bitIf(o.Returns, opReturns) | bitIf(o.Read, opRead) | bitIf(o.Expect != nil, opExpect) |
 		bitIf(o.Stage != 0, opStage) | bitIf(o.Sets > 1, opSets) | bitIf(o.Sequences, opSequences) | bitIf(o.Defers, opDefers) |
 		bitIf(o.StepsMax > 0 && version.Has(StepLimits), opSteps) | bitIf(o.Upserts && version.Has(OldestViolations), opUpserts)
-	if o.Kind == OpChangeRow && o.Change != nil && version.Has(TypedRowChanges) {
+	if o.Kind == OpWrite || o.Kind == OpChangeRow && o.Change != nil && version.Has(TypedRowChanges) {
 		flags |= opChange
 	} else {
 		flags |= bitIf(o.Verb == VerbFirst, opInserts) | bitIf(o.Verb != 0 && o.Verb != VerbFirst, opVerb) |
@@ -249,6 +253,9 @@ func (e *Entry) SizeMax() int {
 // SizeMax returns a close upper bound of what the operation takes in its entry.
 func (o *Operation) SizeMax() int {
 	n := operationHeaderBytes + len(o.SQL) + len(o.Expect) + len(o.Table)
+	if o.Kind == OpWrite {
+		n += o.Change.bytes
+	}
 	for i := range o.Params {
 		if b := o.Params[i].Bytes; b != nil {
 			n += valueHeaderBytes + len(b)

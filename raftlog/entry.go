@@ -154,6 +154,21 @@ const (
 	OpMessage // the change stream gets a message with the prefix Params[0] and the content Params[1] (BLOB)
 	OpOrigin  // something about a replication origin: see Origin
 
+	// The kinds of TreeWrites.
+
+	OpWrite    // each set of Params is a row or a key, as Change says
+	OpExpect   // Params are Ranges; unless these have the digest Expect, the entry is a Conflict
+	OpRecheck  // OpExpect, but the entry is Outdated: its proposer checks a constraint again
+	OpDraw     // the sequence Params[0] gives Params[1] values; both are INTEGER
+	OpSetValue // setval, with its three arguments as INTEGER
+	OpNotify   // each set of Params is a channel and a payload
+	// OpAddIndex makes the index that SQL defines, without a look at its table. It has the keys of the build Stage, or with 0 none. If
+	// Params[0] (INTEGER) says that this build is tracked, the entry is Outdated unless the build has caught up.
+	OpAddIndex
+	// OpCatchUpKeys is for the tracked build Stage of the index SQL. Each set of Params has a rowid, the hash of the tracked fields or
+	// NULL for a deleted row, and two BLOBs with the values of the old and the new key.
+	OpCatchUpKeys
+	OpUnfilled // the inverted index Params[0] may lack the rows from the rowid Params[1] (INTEGER) on, or with NULL none
 	opStepEnd
 )
 
@@ -172,6 +187,8 @@ var kindNames = map[OpKind]string{
 	OpFillTree: "store records of a table", OpVacateTables: "empty tables that are replaced", OpAdoptTrees: "replace tables",
 	OpFillPatch: "keep changes of rows", OpApplyPatch: "change rows as kept", OpKeepPart: "keep a part of a long record",
 	OpSlot: "replication slots", OpMessage: "emit a message", OpOrigin: "replication origin",
+	OpWrite: "write", OpExpect: "expect rows as found", OpRecheck: "expect keys as checked", OpDraw: "draw from a sequence", OpSetValue: "set a sequence",
+	OpNotify: "notify", OpAddIndex: "add an index", OpCatchUpKeys: "replace keys of an index", OpUnfilled: "note how far an index is filled",
 }
 
 // String says what the kind does.
@@ -199,12 +216,13 @@ type Operation struct {
 	Defers    bool          // SQL declares a foreign key that is checked at the end of transactions
 	Upserts   bool          // SQL is an INSERT with ON CONFLICT
 	Stage     uint64        // the number of a build, or of a stage
-	Table     string        // whose rows OpChangeRow changes, or OpStageExec in its place
-	Change    *RowChange    // that SQL, Table, Verb and Moves of an OpChangeRow are made of (RowChanges); nil if it has only these
+	Table     string        // whose rows OpWrite or OpChangeRow changes, or OpStageExec in its place
+	Change    *RowChange    // of these two kinds (RowChanges); an OpChangeRow may have only SQL, Table, Verb and Moves
 	Expect    []byte        // nil, or the digest of the result that the client was shown
 	StepsMax  int64         // of SQLite's machine that SQL may take for each set; 0 where its table bounds them
 	Builds    string        // the table of whose rows it makes an index or, with a Verb, a copy; it is not in the log
 	Moves     bool          // RowChange.Moves
+	Needs     Feature       // the operation must not be proposed in a format without that; it is not in the log
 }
 
 // Entry is one transaction or control command, as the log carries it.
@@ -251,6 +269,8 @@ type Entry struct {
 	// Note is an encoded Note, or nil. It is written from Version6 on.
 	Note []byte
 
+	// Format, unless it is 0, is the one that the operations were made for. The entry is written in that format, whichever is in force.
+	Format Version
 	// Costly is not written: it tells who proposes the entry that applying it takes long.
 	Costly bool
 	// Nor are these, which tell how much of a disk it needs: that it adds data although no operation has a Verb,

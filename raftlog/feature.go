@@ -52,6 +52,10 @@ const (
 	RowVersions       // each write gives its rows a version, which is xmin
 	TypedRowChanges   // the log has a RowChange in the place of the statement that changes rows
 
+	// Those of format 8.
+
+	TreeWrites // apply writes rows through cursors, and the entry brings all keys that need an expression
+
 	featureCount
 )
 
@@ -88,6 +92,8 @@ var formats = [featureCount]Version{
 	Subscriptions:     Version7,
 	RowVersions:       Version7,
 	TypedRowChanges:   Version7,
+
+	TreeWrites: Version8,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

@@ -18,5 +18,5 @@ func IsNodeMark(relation uint32) bool { return relation > 0 && relation < NodeMa
 
 // Marking is the entry that writes such relations, and does nothing else.
 func Marking(marks []uint32) *Entry {
-	return &Entry{Writes: marks, Operations: []Operation{{Kind: OpExec, SQL: "SELECT 1", Read: true}}}
+	return &Entry{Writes: marks, Operations: []Operation{{Kind: OpCheck}}}
 }

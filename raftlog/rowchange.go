@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// RowChange says what an OpChangeRow does to each of its rows. The log has this description, and each node makes SQLite's statement of it.
+// RowChange says what an OpWrite does to each of its rows. For an OpChangeRow, each node makes SQLite's statement of the same description.
 //
 // A row has these parameters, of which an Insert lacks the first two and a Delete the last ones:
 //
@@ -27,6 +27,25 @@ type RowChange struct {
 	ForUpdate bool
 	Hash      RowHash
 	Old, New  []string // the physical names of columns
+
+	// The other fields are those of an OpWrite, which has no FromLast.
+
+	// Numbered tells that the rowids count on from the last one that the table has given before the entry.
+	Numbered bool
+	// Drawn is 0, or the number of a parameter, from 1 on, to which apply adds the last value of the entry's OpDraw.
+	Drawn int
+	// Tree is "" for the table itself. Otherwise it names the table's scratch copy, or with Keys one of its indexes.
+	Tree string
+	// Keys tells that each set of parameters inserts or deletes an entry of that index. A set has a rowid, and then
+	//
+	//	for a b-tree      the values of the key
+	//	for postings      one term
+	//	for vector codes  how many rowids a block spans, and the code
+	Keys bool
+
+	// ofWrite tells the two kinds apart, and bytes is the size of the encoding.
+	ofWrite bool
+	bytes   int
 }
 
 // RowAction is what happens to a row.
@@ -69,6 +88,9 @@ func (h RowHash) SQL(columns []string) string {
 // operation returns the change as an operation without rows. Its statement is part of the log's meaning, and format 6 has it as text.
 func (c *RowChange) operation() Operation {
 	table := "t" + strconv.FormatUint(uint64(c.Relation), 10)
+	if c.ofWrite {
+		return Operation{Kind: OpWrite, Change: c, Table: table, Moves: c.Moves}
+	}
 	op := Operation{Kind: OpChangeRow, Change: c, Table: table, Moves: c.Moves, Verb: VerbFirst}
 	values := make([]string, len(c.New))
 	switch c.Action {
@@ -110,8 +132,17 @@ func (c *RowChange) InsertAdding(column int, term string) string {
 // ForUpdate is RowChange.ForUpdate, and false for an operation that has no RowChange.
 func (o *Operation) ForUpdate() bool { return o.Change != nil && o.Change.ForUpdate }
 
-// Continues tells whether an OpChangeRow does the same to its rows as an earlier one, so that the two can be joined.
+// ChangesRows tells whether an operation is an OpWrite or an OpChangeRow.
+func (o *Operation) ChangesRows() bool { return o.Kind == OpWrite || o.Kind == OpChangeRow }
+
+// Adds tells whether an operation inserts or updates rows.
+func (o *Operation) Adds() bool { return o.Verb != 0 || o.Kind == OpWrite && o.Change.Action != Delete }
+
+// Continues tells whether such an operation does the same to its rows as an earlier one, so that the two can be joined.
 func (o *Operation) Continues(earlier *Operation) bool {
+	if o.Kind == OpWrite {
+		return o.Change == earlier.Change
+	}
 	return o.SQL == earlier.SQL && o.Moves == earlier.Moves && o.ForUpdate() == earlier.ForUpdate()
 }
 
@@ -135,10 +166,19 @@ func (m *RowChanges) Operation(c RowChange) Operation {
 	return *m.known[string(m.encoded)]
 }
 
+// Write is Operation for an OpWrite.
+func (m *RowChanges) Write(c RowChange) Operation {
+	c.ofWrite = true
+	return m.Operation(c)
+}
+
 func (m *RowChanges) add(encoded []byte, c *RowChange) *Operation {
+	const fixedBytes, columnBytes = 64, 8
+	c.bytes = len(encoded)
 	op := c.operation()
-	if m.bytes += len(op.SQL); m.known == nil || m.bytes > rowChangesBytesMax {
-		m.known, m.bytes = map[string]*Operation{}, len(op.SQL)
+	size := max(len(op.SQL), fixedBytes+columnBytes*(len(c.Old)+len(c.New)))
+	if m.bytes += size; m.known == nil || m.bytes > rowChangesBytesMax {
+		m.known, m.bytes = map[string]*Operation{}, size
 	}
 	m.known[string(encoded)] = &op
 	return &op
@@ -158,6 +198,10 @@ func (m *RowChanges) decode(encoded []byte) (*Operation, error) {
 	c.ForUpdate = flags&changeForUpdate != 0
 	c.Old = r.columns()
 	c.New = r.columns()
+	if c.ofWrite = flags&changeOfWrite != 0; c.ofWrite {
+		c.Numbered, c.Keys = flags&changeNumbered != 0, flags&changeKeys != 0
+		c.Drawn, c.Tree = r.int(), string(r.bytes())
+	}
 	if err := r.end("row change"); err != nil {
 		return nil, err
 	}
@@ -168,13 +212,21 @@ const (
 	changeFromLast = 1 << iota
 	changeMoves
 	changeForUpdate
+	changeOfWrite
+	changeNumbered
+	changeKeys
 	changeFlagsEnd
 )
 
 func (c *RowChange) append(dst []byte) []byte {
-	dst = binary.AppendUvarint(dst, uint64(c.Relation))
-	dst = append(dst, byte(c.Action), byte(c.Hash), byte(bitIf(c.FromLast, changeFromLast)|bitIf(c.Moves, changeMoves)|bitIf(c.ForUpdate, changeForUpdate)))
-	return appendColumns(appendColumns(dst, c.Old), c.New)
+	flags := bitIf(c.FromLast, changeFromLast) | bitIf(c.Moves, changeMoves) | bitIf(c.ForUpdate, changeForUpdate) |
+		bitIf(c.ofWrite, changeOfWrite) | bitIf(c.Numbered, changeNumbered) | bitIf(c.Keys, changeKeys)
+	dst = append(binary.AppendUvarint(dst, uint64(c.Relation)), byte(c.Action), byte(c.Hash), byte(flags))
+	dst = appendColumns(appendColumns(dst, c.Old), c.New)
+	if !c.ofWrite {
+		return dst
+	}
+	return appendString(binary.AppendUvarint(dst, uint64(c.Drawn)), c.Tree)
 }
 
 // columnsMax bounds the columns of a list, and their numbers.

@@ -26,9 +26,10 @@ const (
 	Version6 // is that of release 0.2.0
 
 	Version7 // is that of release 0.3.0
+	Version8 // rows and keys are written through cursors
 
 	LastReleased = Version7 // the nodes of that release can be upgraded one by one
-	Newest       = Version7 // that this release knows
+	Newest       = Version8 // that this release knows
 )
 
 // ErrVersion is within the error about an encoding or a file of a later version.

@@ -7,6 +7,7 @@ import (
 
 	"polyreme/internal/sqltest"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/replay"
 )
 
 // largeTables take about 4 MB. The rows of one refer to the other, and it has indexes of all sorts.
@@ -28,8 +29,8 @@ func checkFiles(t *testing.T, c *sqltest.Cluster) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if says, err := r.Conn.QueryText("PRAGMA integrity_check"); says != "ok" {
-			t.Errorf("%s: %.200s, %v", n.Name, says, err)
+		if err := replay.Check(r.Conn, r.Env, n.Store.First().NewSpace()); err != nil {
+			t.Errorf("%s: %v", n.Name, err)
 		}
 		r.Release()
 		if !sameTables(t, c.Nodes[0], n) {

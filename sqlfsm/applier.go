@@ -105,10 +105,11 @@ func newApplier(s *Store, writer *connection) *applier {
 	writer.env.Sequences, writer.env.Notifier = a.sequences, &a.notifications
 	a.executor.attach(writer.conn, writer.env)
 	a.executor.settings, a.executor.footprint = s.config.Settings, newFootprint()
-	a.executor.ran = func(stmt *sqlite.Stmt, rows int64) {
-		a.prepared.note(stmt)
-		s.recent.note(stmt, rows, a.where.index)
-		s.reclaimer.graft.Load().note(stmt)
+	a.executor.used = func(use sqlite.Access, rows int64) {
+		if a.prepared.note(use.Table); use.Write {
+			s.recent.note(use, rows, a.where.index)
+			s.reclaimer.graft.Load().note(use.Table)
+		}
 	}
 	writer.env.Transactions = entryXact(0)
 	return a
@@ -154,6 +155,7 @@ func (a *applier) readSchema(follows bool) error {
 		return err
 	}
 	a.sequences.forget()
+	a.executor.trees.ForgetSchema()
 	a.capture.tables = nil
 	if follows {
 		a.store.recent.noteSchema(altered, max(a.applied.index, a.where.index))
@@ -319,7 +321,7 @@ func (a *applier) proposal(encoded []byte) (raftlog.Result, error) {
 	}
 	a.format = raftlog.Version(encoded[0])
 	a.advisory.format, a.executor.unlinks = a.format, a.applied.version.Has(raftlog.UnlinkedTrees)
-	a.writer.env.Format = a.applied.version
+	a.writer.env.Format, a.executor.marksRowIDs = a.applied.version, a.applied.version.Has(raftlog.TreeWrites)
 	return a.decide(&a.entry)
 }
 
@@ -433,7 +435,7 @@ func (a *applier) executeEntry(e *raftlog.Entry) (raftlog.Result, error) {
 	if refused, err := a.advisory.guarded(e); refused != nil || err != nil {
 		return *refused, err
 	}
-	if !a.versions.hold(e.Dependencies) {
+	if !a.versions.hold(e.Dependencies) || a.isLate(e) {
 		return raftlog.Result{Status: raftlog.SchemaChanged}, nil
 	}
 	if err := a.written.begin(a.writer.conn, a.format); err != nil {

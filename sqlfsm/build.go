@@ -36,8 +36,8 @@ func buildNamed(name string) (b Build, ok bool) {
 	return Build(n), ok && err == nil
 }
 
-// errBuildLost is for a build that was swept, or whose table was emptied or altered: its node has lost its locks.
-var errBuildLost = pgerr.New(pgerr.SerializationFailure, "could not serialize access due to an interrupted build of an index or a table").
+// ErrBuildLost is for a build that was swept, or whose table was emptied or altered: its node has lost its locks.
+var ErrBuildLost = pgerr.New(pgerr.SerializationFailure, "could not serialize access due to an interrupted build of an index or a table").
 	WithHint("The transaction might succeed if retried.")
 
 // Shape is the definition of the table that has a tree of a build.
@@ -99,7 +99,7 @@ func (s *Store) SchemaCookie() uint32 { return s.parsed.Load().Newest() }
 func (x *executor) requireBuild(b Build) error {
 	there, err := x.conn.HasTable(b.tree(0))
 	if !there {
-		return cmp.Or(err, error(errBuildLost))
+		return cmp.Or(err, error(ErrBuildLost))
 	}
 	return nil
 }

@@ -11,13 +11,14 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/treewriter"
 )
 
 // Writing the change stream (docs/decisions/0119)
 //
-// While the database has a slot, SQLite's hook tells the applier of each row that an entry changes. The hook must not write, so the records
+// While the database has a slot, the tree writer tells the applier of each row that an entry changes, as SQLite's hook does up to format 7. The records
 // gather in memory. The small transactions of one raft entry become one chunk of polyreme_change at its end. A large transaction has chunks of its
-// own, which are written between two runs of a statement. These are in the entry's savepoint, and are undone with it.
+// own, which are written between two rows. These are in the entry's savepoint, and are undone with it.
 //
 // What DDL does to rows gives no records. A patch runs row by row then, without its graft. No table whose rows a transaction has changed is
 // replaced as a whole: the proposer sees to that, under the condition that the database gets no slot meanwhile (raftlog.SlotsRelation).
@@ -222,6 +223,37 @@ func (c *capture) number(r *changes.Relation) (int64, error) {
 	}
 	err = runWith(conn, "INSERT INTO polyreme_decoded VALUES (NULL, ?1, 0, ?2)", oid, types.BlobValue(definition))
 	return conn.LastInsertRowID(), err
+}
+
+// addRow adds the record of a row that the tree writer changes.
+func (c *capture) addRow(t *capturedTable, row *treewriter.Change) error {
+	if len(c.records) >= chunkBytes {
+		if err := c.write(0); err != nil {
+			return err
+		}
+	}
+	for i := len(t.places); i < len(t.Columns); i++ {
+		place := slices.Index(row.Table.Columns, catalog.ColumnPhysical(t.Columns[i].Num))
+		if place == row.Table.RowID {
+			place = -1
+		}
+		t.places = append(t.places, place)
+	}
+	r := changes.Record{Kind: changes.Delete, Relation: t.Relation}
+	if row.New != nil {
+		c.row[1] = t.read(c.row[1][:0], func(place int) types.Value { return row.New[place] }, row.NewRowID, false)
+		r.Kind, r.New = changes.Update, c.row[1]
+	}
+	if row.Old == nil {
+		r.Kind = changes.Insert
+	} else {
+		c.row[0] = t.read(c.row[0][:0], func(place int) types.Value { return row.Old[place] }, row.OldRowID, true)
+		if r.Old = c.row[0]; !t.needsOld(&r) {
+			r.Old = nil
+		}
+	}
+	c.add(&r)
+	return nil
 }
 
 // change is the hook's part.

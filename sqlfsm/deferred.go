@@ -42,6 +42,9 @@ func (x *executor) other(op *raftlog.Operation) error {
 			return x.fillColumn(op)
 		}
 	case raftlog.OpDropTables:
+		if err := x.renumber(textsOf(op.Params), false); err != nil {
+			return err
+		}
 		if x.unlinks {
 			return x.conn.UnlinkTables(textsOf(op.Params))
 		}
@@ -50,6 +53,14 @@ func (x *executor) other(op *raftlog.Operation) error {
 		if len(op.Params) == 1 {
 			return x.conn.DropIndex(string(op.Params[0].Bytes))
 		}
+	case raftlog.OpExpect, raftlog.OpRecheck:
+		return x.expect(op)
+	case raftlog.OpAddIndex:
+		return x.addIndex(op)
+	case raftlog.OpCatchUpKeys:
+		return x.catchUpKeys(op)
+	case raftlog.OpUnfilled:
+		return x.trees.SetUnfilled(op.Params)
 	case raftlog.OpMessage:
 		return x.capture.message(op)
 	case raftlog.OpOrigin:
@@ -86,6 +97,9 @@ func (x *executor) clearTables(op *raftlog.Operation, result *raftlog.StatementR
 	}
 	defer x.capture.suspend()()
 	tables := textsOf(op.Params)
+	if err := x.renumber(tables, op.Kind == raftlog.OpVacateTables); err != nil {
+		return err
+	}
 	if !x.conn.DeferredForeignKeys() {
 		if err := x.conn.Clear(tables); err != nil {
 			return err

@@ -10,26 +10,31 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/treewriter"
 )
 
 // executor runs operations on a connection. The applier and each Workspace have
 // one, so that a patch does the same in both.
 type executor struct {
-	conn       *sqlite.Conn
-	statements []raftlog.StatementResult // of the entry being run
-	digest     []byte                    // of the last operation, if it was asked for
-	digester   *raftlog.Digester
-	row        []types.Value
-	changes    raftlog.RowChanges
-	how        manner                    // other than asItIs while a failure is looked into
-	enough     func() bool               // tells whether such a rerun can stop; nil at all other times
-	preparing  bool                      // an operation's own text is being prepared
-	unchecked  bool                      // foreign keys are switched off
-	vacated    bool                      // and stay so
-	deferring  bool                      // foreign keys are checked at the end
-	unlinks    bool                      // the pages of dropped tables are freed later, which no older release would do
-	staged     []types.Value             // reused by stageExec
-	ran        func(*sqlite.Stmt, int64) // told of each statement that may have written, and of how many rows; may be nil
+	conn        *sqlite.Conn
+	statements  []raftlog.StatementResult // of the entry being run
+	digest      []byte                    // of the last operation, if it was asked for
+	digester    *raftlog.Digester
+	row         []types.Value
+	changes     raftlog.RowChanges
+	how         manner                     // other than asItIs while a failure is looked into
+	enough      func() bool                // tells whether such a rerun can stop; nil at all other times
+	preparing   bool                       // an operation's own text is being prepared
+	unchecked   bool                       // foreign keys are switched off
+	vacated     bool                       // and stay so
+	deferring   bool                       // foreign keys are checked at the end
+	unlinks     bool                       // the pages of dropped tables are freed later, which no older release would do
+	staged      []types.Value              // reused by stageExec
+	used        func(sqlite.Access, int64) // told of each table that a write has used, and of how many rows it has changed; may be nil
+	trees       *treewriter.Writer
+	watch       writeWatch
+	marksRowIDs bool // the file has treewriter.MarksTable
+
 	rowWatch
 
 	updatesOnce bool // the running statement asks for env.Changed
@@ -52,6 +57,7 @@ type operationPlace struct {
 func (x *executor) begin(moment raftlog.Moment) {
 	x.moment = moment
 	x.lowest = nil
+	x.trees.Begin()
 	x.restart()
 	x.env.Begin(moment.Time, moment.Seed)
 	x.env.RowVersion = builtin.VersionAt(moment)
@@ -83,7 +89,8 @@ func (x *executor) again() {
 // around them, nor reach beyond the file, nor change how the connection works:
 // in apply that would be the end of the group, of others' entries with it.
 func (x *executor) attach(conn *sqlite.Conn, env *builtin.Env) {
-	x.conn, x.env = conn, env
+	x.conn, x.env, x.watch.x = conn, env, x
+	x.trees = treewriter.New(conn, new(RowHasher).Sum, &x.watch)
 	conn.SetAuthorizer(func(action sqlite.Action, name, _, _, _ string) bool {
 		if !x.preparing {
 			return true
@@ -134,7 +141,7 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 		return err
 	}
 	defer stmt.Release()
-	if x.ran != nil && !stmt.ReadOnly() {
+	if x.used != nil && !stmt.ReadOnly() {
 		defer func(before int64) { x.ran(stmt, x.conn.TotalChanges()-before) }(x.conn.TotalChanges())
 	}
 
@@ -212,6 +219,19 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 	return nil
 }
 
+// ran follows a statement that has changed so many rows. One that has no parameters and changes no row stands for a table that was emptied,
+// patched or replaced.
+func (x *executor) ran(stmt *sqlite.Stmt, rows int64) {
+	if rows == 0 && stmt.ParameterCount() == 0 {
+		rows = wholeTable
+	}
+	for _, a := range stmt.Accesses() {
+		if a.Table != "" {
+			x.used(a, rows)
+		}
+	}
+}
+
 // setsSavepoint is the savepoint around the executions of one operation.
 const setsSavepoint = "sets"
 
@@ -223,6 +243,8 @@ func (x *executor) run(session uint64, op *raftlog.Operation, result *raftlog.St
 		if op.Sets <= 1 {
 			return x.exec(op, result, digest)
 		}
+	case raftlog.OpWrite:
+		return x.write(op)
 	case raftlog.OpChangeRow:
 		return x.changeRows(op, result)
 	case raftlog.OpStageExec, raftlog.OpClearTables, raftlog.OpFillIndex, raftlog.OpCatchUpIndex, raftlog.OpAdoptIndex, raftlog.OpDropBuild,

@@ -37,11 +37,32 @@ func (f *footprint) watch(conn *sqlite.Conn, stmt *sqlite.Stmt, op *raftlog.Oper
 }
 
 func (f *footprint) row(c *sqlite.Change) {
-	if oid, ok := userTable(string(c.Table)); ok {
-		f.note(oid, c)
-		f.listed |= raftlog.TableMark(oid)
-		f.rows |= raftlog.RowMark(oid, c.OldRowID) | raftlog.RowMark(oid, c.NewRowID)
+	action := raftlog.Update
+	switch c.Op {
+	case sqlite.Insert:
+		action = raftlog.Insert
+	case sqlite.Delete:
+		action = raftlog.Delete
 	}
+	if oid, ok := userTable(string(c.Table)); ok {
+		f.list(oid, action, c.OldRowID, c.NewRowID)
+	}
+}
+
+// beginWrite is watch for an OpWrite of rows. It tells whether these are to be listed.
+func (f *footprint) beginWrite(op *raftlog.Operation) (lists bool) {
+	f.inHalves, f.fills, f.updates = false, false, updateKind(op)
+	if lists = op.Sets <= listedSetsMax || op.Change.Action == raftlog.Delete || op.Moves; !lists {
+		f.unlisted |= raftlog.TableMark(op.Change.Relation)
+	}
+	return lists
+}
+
+// list takes down a row with its old and its new rowid.
+func (f *footprint) list(table uint32, action raftlog.RowAction, from, to int64) {
+	f.note(table, action, from, to)
+	f.listed |= raftlog.TableMark(table)
+	f.rows |= raftlog.RowMark(table, from) | raftlog.RowMark(table, to)
 }
 
 // end follows the operation.

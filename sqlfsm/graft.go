@@ -10,6 +10,7 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/treewriter"
 )
 
 // A patch that a node runs before its entry
@@ -26,12 +27,18 @@ type graft struct {
 	Patch
 	builds  []Build       // that track its tables; Tables has their lists of changed rows, too
 	ready   *sqlite.Graft // nil until all is placed
-	moves   moveLog       // of its rows, if they are not too many
-	spoiled bool          // others have written to the tables
+	effects effects
+	spoiled bool // others have written to the tables
 
 	// life ends when the work for it is of no use any more, and the reclaimer is to free what is parked.
 	life context.Context
 	end  context.CancelCauseFunc
+}
+
+// effects are what running a patch leaves besides pages.
+type effects struct {
+	moves  moveLog // of its rows, if they are not too many
+	rowids treewriter.RowIDs
 }
 
 var errGraftGone = errors.New("the patch was applied or dropped meanwhile, or the file was replaced")
@@ -55,7 +62,7 @@ func (s *Store) Graft(ctx context.Context, p Patch, equip func(*sqlite.Conn, *bu
 			g.end(errGraftGone)
 			return err
 		}
-		builds, err := trackedIn(conn, p.Tables...)
+		builds, err := tracking(conn, p.Tables...)
 		if err != nil {
 			return err
 		}
@@ -70,9 +77,9 @@ func (s *Store) Graft(ctx context.Context, p Patch, equip func(*sqlite.Conn, *bu
 		return err
 	}
 	var cut *sqlite.Graft
-	var moves moveLog
+	var left effects
 	err = survive(func() (err error) {
-		cut, moves, err = s.rehearse(g.life, g.Patch, equip)
+		cut, left, err = s.rehearse(g.life, g.Patch, equip)
 		return err
 	})
 	if err != nil {
@@ -82,7 +89,7 @@ func (s *Store) Graft(ctx context.Context, p Patch, equip func(*sqlite.Conn, *bu
 	for done := false; !done && err == nil; {
 		err = s.graftStep(g.life, func(conn *sqlite.Conn) (err error) {
 			if done, err = cut.Place(conn, r.pages); done && err == nil {
-				g.ready, g.moves = cut, moves
+				g.ready, g.effects = cut, left
 			}
 			return err
 		})
@@ -91,15 +98,15 @@ func (s *Store) Graft(ctx context.Context, p Patch, equip func(*sqlite.Conn, *bu
 }
 
 // rehearse runs a patch in a workspace.
-func (s *Store) rehearse(ctx context.Context, p Patch, equip func(*sqlite.Conn, *builtin.Env) error) (_ *sqlite.Graft, moves moveLog, err error) {
+func (s *Store) rehearse(ctx context.Context, p Patch, equip func(*sqlite.Conn, *builtin.Env) error) (_ *sqlite.Graft, left effects, err error) {
 	base, err := s.Reader(ctx)
 	if err != nil {
-		return nil, moves, err
+		return nil, left, err
 	}
 	defer base.Release()
 	w, err := s.Workspace(ctx, WorkspaceConfig{Space: s.NewSpace(), PagesBytes: graftPagesBytes, At: base})
 	if err != nil {
-		return nil, moves, err
+		return nil, left, err
 	}
 	defer w.Close()
 	var watcher sqlite.Watcher
@@ -112,33 +119,36 @@ func (s *Store) rehearse(ctx context.Context, p Patch, equip func(*sqlite.Conn, 
 		err = cmp.Or(w.define(p.Before), equip(w.Conn, w.Env))
 	}
 	if err != nil {
-		return nil, moves, w.Err(err)
+		return nil, left, w.Err(err)
 	}
 	cutter := sqlite.NewCutter(w.view.overlay)
 	var stray error
 	x.footprint = newFootprint()
-	x.ran = func(stmt *sqlite.Stmt, _ int64) {
-		if slices.ContainsFunc(stmt.Accesses(), func(a sqlite.Access) bool { return a.Write && !slices.Contains(p.Tables, a.Table) }) {
+	x.used = func(a sqlite.Access, _ int64) {
+		if a.Write && !slices.Contains(p.Tables, a.Table) {
 			stray = fmt.Errorf("the patch changes other tables than %v", p.Tables)
 		}
 	}
 	if err := x.other(&raftlog.Operation{Kind: raftlog.OpUncheck}); err != nil {
-		return nil, moves, err
+		return nil, left, err
 	}
-	w.Conn.PostponeKeys()
-	err = x.runPatch(p, func() {
+	err = x.runPatch(p, func() error {
 		if x.footprint != nil && !x.footprint.thin() {
 			x.footprint = nil
 		}
+		return context.Cause(ctx)
 	})
-	if err = cmp.Or(context.Cause(ctx), w.Err(cmp.Or(err, w.Conn.StoreKeys())), stray); err != nil {
-		return nil, moves, err
+	if err == nil {
+		err = x.trees.Check()
 	}
-	if x.footprint != nil {
-		moves = x.footprint.moveLog
+	if err = cmp.Or(context.Cause(ctx), w.Err(err), stray); err != nil {
+		return nil, left, err
+	}
+	if left.rowids = x.trees.TakeRowIDs(); x.footprint != nil {
+		left.moves = x.footprint.moveLog
 	}
 	cut, err := cutter.Cut(base.Conn, p.Tables)
-	return cut, moves, w.Err(err)
+	return cut, left, w.Err(err)
 }
 
 // define runs Patch.Before. Should that give the tables other definitions than the entry will, the graft does not fit.
@@ -163,9 +173,9 @@ func (r *reclaimer) endGraft(g *graft) {
 	}
 }
 
-// note is told of each statement of the writer that may have changed rows. It takes nil.
-func (g *graft) note(stmt *sqlite.Stmt) {
-	if g != nil && slices.ContainsFunc(stmt.Accesses(), func(a sqlite.Access) bool { return a.Write && slices.Contains(g.Tables, a.Table) }) {
+// note is told of each table whose rows the writer may have changed. It takes nil.
+func (g *graft) note(table string) {
+	if g != nil && slices.Contains(g.Tables, table) {
 		g.spoiled = true
 	}
 }
@@ -193,11 +203,12 @@ func (a *applier) switchTo(b Build) (switched bool, err error) {
 	if g == nil || g.ready == nil || g.spoiled || a.capture.on {
 		return false, nil
 	}
-	if builds, err := trackedIn(a.writer.conn, g.Tables...); err != nil || !slices.Equal(builds, g.builds) {
+	if builds, err := tracking(a.writer.conn, g.Tables...); err != nil || !slices.Equal(builds, g.builds) {
 		return false, err
 	}
 	if switched, err = g.ready.Switch(a.writer.conn); switched {
-		a.executor.footprint.add(g.moves)
+		a.executor.footprint.add(g.effects.moves)
+		a.executor.trees.AddRowIDs(g.effects.rowids)
 		a.store.grafts.Add(1)
 	}
 	return switched, err

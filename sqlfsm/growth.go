@@ -28,7 +28,7 @@ func (s *Store) DiskNeed(ctx context.Context, e *raftlog.Entry) (bytes int64, ad
 	for i := range e.Operations {
 		op := &e.Operations[i]
 		logged += int64(op.SizeMax())
-		adds = adds || op.Verb != 0 || op.Builds != ""
+		adds = adds || op.Adds() || op.Builds != ""
 		if op.Builds != "" {
 			n, err := s.builtBy(ctx, op)
 			if err != nil {
@@ -71,7 +71,7 @@ func builtPages(conn *sqlite.Conn, op *raftlog.Operation) (int64, error) {
 	_, terms, _ := sqlite.IndexTerms(op.SQL)
 	key, err := conn.QueryInt64("SELECT avg(bytes) FROM (SELECT ifnull(octet_length(" + strings.Join(terms, "), 0) + ifnull(octet_length(") +
 		"), 0) AS bytes FROM " + op.Builds + " LIMIT " + strconv.Itoa(keySamples) + ")")
-	if sqlite.Classify(err) == sqlite.Deterministic { // its columns are new, or a function fails
+	if sqlite.Classify(err) == sqlite.Deterministic { // its columns are new
 		key, err = keyBytesGuessed, nil
 	}
 	return size.Rows * (key + rowOverhead), err

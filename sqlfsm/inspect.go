@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/treewriter"
 )
 
 // What a transaction asks of a state, besides its trees
@@ -25,6 +26,10 @@ var ErrInterrupted = sqlite.ErrInterrupted
 
 // Digest runs a query, and returns the Expect with which it passes in apply on the same state. It also tells about how many nanoseconds that takes.
 func (r *Reader) Digest(query *raftlog.Operation) (digest []byte, work int64, err error) {
+	if query.Kind != raftlog.OpExec {
+		digest, err = treewriter.Digest(r.Conn, query)
+		return digest, 0, r.Err(err)
+	}
 	x, before := executor{conn: r.Conn, env: r.Env}, r.Conn.Worked()
 	err = x.exec(query, new(raftlog.StatementResult), true)
 	return x.digest, r.Conn.Worked() - before, r.Err(err)
@@ -36,7 +41,7 @@ func (r *Reader) SizeOf(table string) (sqlite.TableSize, error) {
 	return size, r.Err(err)
 }
 
-// LastRowID returns the greatest rowid of a table, and at least 0.
+// LastRowID returns the greatest rowid that a table has had, and at least 0.
 func (r *Reader) LastRowID(table string) (int64, error) {
 	trees, err := r.Conn.BeginReading()
 	if err != nil {
@@ -47,14 +52,9 @@ func (r *Reader) LastRowID(table string) (int64, error) {
 	if !trees.Has(tree) {
 		return 0, nil
 	}
-	rows, err := trees.Open(tree, storage.Fetching)
-	if err != nil {
-		return 0, r.Err(err)
-	}
-	if found, err := rows.Seek(nil, false, true); !found {
-		return 0, r.Err(err)
-	}
-	return max(rows.RowID(), 0), nil
+	oid, _ := userTable(table)
+	last, err := treewriter.LastRowID(trees, oid, tree)
+	return last, r.Err(err)
 }
 
 // Definitions returns those of some tables and of their indexes, by name.

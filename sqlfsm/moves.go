@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"polyreme/raftlog"
-	"polyreme/sqlfsm/sqlite"
 )
 
 // What has become of a row
@@ -91,20 +90,20 @@ type moveLog struct {
 }
 
 // note takes down the change of a row of a user's table.
-func (l *moveLog) note(relation uint32, c *sqlite.Change) {
-	moves := l.inHalves || c.Op == sqlite.Update && c.OldRowID != c.NewRowID
+func (l *moveLog) note(relation uint32, action raftlog.RowAction, from, to int64) {
+	moves := l.inHalves || action == raftlog.Update && from != to
 	switch {
-	case !moves && c.Op == sqlite.Delete:
-		l.moves = append(l.moves, move{relation: relation, row: c.OldRowID, kind: Deleted})
-	case !moves && c.Op == sqlite.Update && !l.fills:
-		l.moves = append(l.moves, move{relation: relation, row: c.OldRowID, stays: true, kind: l.updates})
-	case moves && c.Op != sqlite.Insert:
+	case !moves && action == raftlog.Delete:
+		l.moves = append(l.moves, move{relation: relation, row: from, kind: Deleted})
+	case !moves && action == raftlog.Update && !l.fills:
+		l.moves = append(l.moves, move{relation: relation, row: from, stays: true, kind: l.updates})
+	case moves && action != raftlog.Insert:
 		l.left++
-		l.moves = append(l.moves, move{relation: relation, row: c.OldRowID, ticket: l.left})
+		l.moves = append(l.moves, move{relation: relation, row: from, ticket: l.left})
 	}
-	if moves && c.Op != sqlite.Delete {
+	if moves && action != raftlog.Delete {
 		l.landed++
-		l.moves = append(l.moves, move{relation: relation, row: c.NewRowID, ticket: l.landed, arrives: true})
+		l.moves = append(l.moves, move{relation: relation, row: to, ticket: l.landed, arrives: true})
 	}
 }
 
@@ -211,7 +210,7 @@ func (s *Store) Follow(relation uint32, rows []int64, from, to raftlog.Index) (n
 // movesAt is the index for the moves of an entry that has run, 0 where they do not count: it has failed, or was only
 // tried. Nor do those of a prepared transaction and of earlier versions, which cannot tell a move from a deletion.
 func (a *applier) movesAt(e *raftlog.Entry, result raftlog.Result) raftlog.Index {
-	if result.Status != raftlog.Applied || e != &a.entry || a.executor.log != nil || !a.format.Has(raftlog.RowMoves) {
+	if result.Status != raftlog.Applied || e != &a.entry || a.prepared.trying || !a.format.Has(raftlog.RowMoves) {
 		return 0
 	}
 	return a.where.index

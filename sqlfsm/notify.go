@@ -58,6 +58,14 @@ func (q *notifications) Notify(channel, payload string) error {
 	return nil
 }
 
+// send is OpNotify.
+func (q *notifications) send(pairs []types.Value) (err error) {
+	for ; err == nil && len(pairs) >= 2; pairs = pairs[2:] {
+		err = q.Notify(string(pairs[0].Bytes), string(pairs[1].Bytes))
+	}
+	return err
+}
+
 // drop forgets what the running entry sent: it failed.
 func (q *notifications) drop() { q.sent = q.sent[:q.first] }
 
@@ -71,7 +79,7 @@ func (q *notifications) take() []Notification {
 
 // Notify is the operation that sends notifications, given their channels and payloads in turn.
 func Notify(pairs []types.Value) raftlog.Operation {
-	return raftlog.Operation{Kind: raftlog.OpExec, SQL: "SELECT pg_notify(?1, ?2)", Params: pairs, Sets: len(pairs) / 2}
+	return raftlog.Operation{Kind: raftlog.OpNotify, Params: pairs, Sets: len(pairs) / 2}
 }
 
 // Released says that the transaction which held locks in the name of Owner was committed

@@ -29,7 +29,7 @@ type Patch struct {
 	First, Last int64
 }
 
-// PatchRecord is the one value of the record in which a patch keeps an OpChangeRow that runs under some settings.
+// PatchRecord is the one value of the record in which a patch keeps an OpWrite, or an OpChangeRow that runs under some settings.
 func PatchRecord(format raftlog.Version, op raftlog.Operation, settings []raftlog.Setting) types.Value {
 	op.Statement, op.Expect = 0, nil
 	return types.BlobValue(raftlog.EncodeEntryAs(format, &raftlog.Entry{Settings: settings, Operations: []raftlog.Operation{op}}))
@@ -67,10 +67,10 @@ func (a *applier) patch(op *raftlog.Operation) error {
 	p := patchOf(op)
 	switched, err := a.switchTo(p.Build)
 	if !switched && err == nil {
-		ran := x.ran
-		x.ran = nil
-		err = x.runPatch(p, func() {})
-		x.ran = ran
+		used := x.used
+		x.used = nil
+		err = x.runPatch(p, func() error { return nil })
+		x.used = used
 	}
 	for _, table := range p.Tables { // whoever has to know of a write learns of it in the same way on all nodes
 		if err == nil {
@@ -86,7 +86,7 @@ func (a *applier) patch(op *raftlog.Operation) error {
 var errMalformedPatch = pgerr.New(pgerr.ProtocolViolation, "a record of a patch is malformed")
 
 // runPatch runs the row changes of a patch, and calls after when each is done.
-func (x *executor) runPatch(p Patch, after func()) (err error) {
+func (x *executor) runPatch(p Patch, after func() error) (err error) {
 	if err := x.conn.Exec("PRAGMA ignore_check_constraints=ON"); err != nil {
 		return err
 	}
@@ -109,10 +109,12 @@ func (x *executor) runPatch(p Patch, after func()) (err error) {
 		settings []raftlog.Setting
 	)
 	for first := true; ; first = false {
-		if more, err := records.Step(); err != nil || !more {
+		if more, err := records.Step(); err != nil {
 			return err
+		} else if !more {
+			return x.trees.Settle()
 		}
-		if decoder.Entry(records.ColumnBytes(0), &e) != nil || len(e.Operations) != 1 || e.Operations[0].Kind != raftlog.OpChangeRow {
+		if decoder.Entry(records.ColumnBytes(0), &e) != nil || len(e.Operations) != 1 || !e.Operations[0].ChangesRows() {
 			return errMalformedPatch
 		}
 		if first || !slices.Equal(settings, e.Settings) {
@@ -121,9 +123,11 @@ func (x *executor) runPatch(p Patch, after func()) (err error) {
 				return err
 			}
 		}
-		if err := x.changeRows(&e.Operations[0], new(raftlog.StatementResult)); err != nil {
+		if err := x.run(0, &e.Operations[0], new(raftlog.StatementResult), false); err != nil {
 			return err
 		}
-		after()
+		if err := after(); err != nil {
+			return err
+		}
 	}
 }

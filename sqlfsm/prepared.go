@@ -7,7 +7,6 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm/sqlite"
 )
 
 // Prepared transactions (PREPARE TRANSACTION)
@@ -39,14 +38,14 @@ type Prepared struct {
 	Locks []byte // of tables, rows and keys, as package locks reads them; nil for none
 
 	changes raftlog.Entry
-	reads   *raftlog.Entry // the transaction itself, if it has queries whose results must stay
+	reads   *raftlog.Entry // its queries whose results must stay, or nil; up to format 7 the whole transaction
 	tables  []string       // that changes depend on; nil before it is known
 }
 
 // Written returns the tables whose rows it changes.
 func (p *Prepared) Written() (tables []uint32) {
 	for i := range p.changes.Operations {
-		if table, _ := userTable(p.changes.Operations[i].Table); !slices.Contains(tables, table) {
+		if table, ok := userTable(p.changes.Operations[i].Table); ok && !slices.Contains(tables, table) {
 			tables = append(tables, table)
 		}
 	}
@@ -71,6 +70,7 @@ type twoPhase struct {
 	*applier
 	all     []*Prepared // replaced, never changed
 	touched []string    // tables that statements with changes have used
+	trying  bool        // what runs now is undone afterwards
 }
 
 func (t *twoPhase) load() error {
@@ -115,15 +115,10 @@ func decodePrepared(row []types.Value) (*Prepared, error) {
 	return p, err
 }
 
-// note takes down the tables of a statement that has run.
-func (t *twoPhase) note(stmt *sqlite.Stmt) {
-	if len(t.all) == 0 {
-		return
-	}
-	for _, a := range stmt.Accesses() {
-		if a.Table != "" && !slices.Contains(t.touched, a.Table) {
-			t.touched = append(t.touched, a.Table)
-		}
+// note takes down a table that a write has used.
+func (t *twoPhase) note(table string) {
+	if len(t.all) > 0 && !slices.Contains(t.touched, table) {
+		t.touched = append(t.touched, table)
 	}
 }
 
@@ -173,6 +168,8 @@ func (t *twoPhase) holds(p *Prepared, after ...*raftlog.Entry) (bool, error) {
 func (t *twoPhase) try(entries ...*raftlog.Entry) (result raftlog.Result, err error) {
 	const savepoint = "prepared"
 	defer t.capture.suspend()()
+	t.trying = true
+	defer func() { t.trying = false }()
 	if g := t.store.reclaimer.graft.Load(); g != nil {
 		defer func(was bool) { g.spoiled = was }(g.spoiled)
 	}
@@ -308,35 +305,50 @@ var ErrTooLargeToPrepare = pgerr.New(pgerr.ProgramLimitExceeded, "transaction is
 
 // rehearse tries an entry, and returns the columns changes and reads.
 func (t *twoPhase) rehearse(e *raftlog.Entry) (result raftlog.Result, kept []types.Value, err error) {
-	log := &rowLog{room: preparedBytesMax}
-	if t.format.Has(raftlog.PreparedLocks) {
-		log.refusal = ErrTooLargeToPrepare
+	if !t.format.Has(raftlog.TreeWrites) {
+		return t.rehearseByHook(e)
 	}
-	t.executor.log = log
+	changes := raftlog.Entry{Moment: e.Moment, Settings: e.Settings, Dependencies: e.Dependencies, Rehearsed: true}
+	reads, steps := changes, int64(0)
+	for _, op := range e.Operations {
+		switch {
+		case op.Kind == raftlog.OpWrite, op.Kind == raftlog.OpUncheck, op.Kind == raftlog.OpCheck:
+			changes.Operations = append(changes.Operations, op)
+		case op.Read, op.Kind == raftlog.OpSet:
+			reads.Operations, steps = append(reads.Operations, op), steps+op.StepsMax
+		case op.Kind != raftlog.OpOrigin && op.Kind != raftlog.OpAdvisory:
+			return failed(0, ErrTooLargeToPrepare), nil, nil
+		}
+	}
+	kept = []types.Value{types.BlobValue(raftlog.EncodeEntryAs(t.format, &changes)), {}}
+	if reads.Operations != nil {
+		kept[1] = types.BlobValue(raftlog.EncodeEntryAs(t.format, &reads))
+	}
+	if rowBytesOf(&changes) > preparedBytesMax || len(kept[1].Bytes) > preparedBytesMax || steps > preparedStepsMax {
+		return failed(0, ErrTooLargeToPrepare), nil, nil
+	}
 	result, err = t.try(e)
-	if t.executor.log = nil; err != nil || result.Status != raftlog.Applied {
-		return result, nil, err
-	}
-	ok := log.hasRoom() && !log.foreign
-	rows, err := t.executor.operationsOf(log, 0)
-	changes := raftlog.Entry{Moment: e.Moment, Settings: e.Settings, Dependencies: e.Dependencies, Rehearsed: true, Operations: rows}
-	format := raftlog.Version5
-	if t.format.Has(raftlog.Slots) { // the change stream has to know which rows only move
-		format = raftlog.Version6
-	}
-	kept = []types.Value{types.BlobValue(raftlog.EncodeEntryAs(format, &changes)), {}}
-	var steps int64
-	for i := range e.Operations {
-		steps += e.Operations[i].StepsMax
-	}
-	if slices.ContainsFunc(e.Operations, func(op raftlog.Operation) bool { return op.Read }) {
-		kept[1] = types.BlobValue(raftlog.EncodeEntryAs(raftlog.Version5, e))
-		ok = ok && steps <= preparedStepsMax && len(kept[1].Bytes) <= preparedBytesMax
-	}
-	if !ok {
-		result = failed(0, ErrTooLargeToPrepare)
-	}
 	return result, kept, err
+}
+
+// rowBytesOf is the size of the rows that an entry writes, without their keys.
+func rowBytesOf(e *raftlog.Entry) (bytes int) {
+	for _, op := range e.Operations {
+		if op.Kind == raftlog.OpWrite && !op.Change.Keys {
+			bytes += len(raftlog.AppendValues(nil, op.Params))
+		}
+	}
+	return bytes
+}
+
+// spoilBuilds follows the commit of a transaction that was prepared in an earlier format. No list of a tracked build has got its rows.
+func (t *twoPhase) spoilBuilds(p *Prepared) (err error) {
+	for _, op := range p.changes.Operations {
+		if err == nil && op.Kind == raftlog.OpChangeRow {
+			err = t.executor.trees.Spoil(op.Table)
+		}
+	}
+	return err
 }
 
 // finish commits a prepared transaction, or rolls it back.
@@ -357,6 +369,9 @@ func (t *twoPhase) finish(e *raftlog.Entry) (result raftlog.Result, err error) {
 			return result, err
 		}
 		t.written.note(p.Written()...)
+		if err := t.spoilBuilds(p); err != nil {
+			return result, err
+		}
 	}
 	if err := t.releaseLocks(p, params[1].Bool()); err != nil {
 		return result, err

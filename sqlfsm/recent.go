@@ -64,27 +64,18 @@ func (r *recentChanges) of(relation uint32) raftlog.Index {
 // wholeTable is the churn of a table that has changed as a whole.
 const wholeTable = 1 << 40
 
-// note takes down that the statement has changed so many rows in the entry at index. One that has no parameters and changes no row
-// stands for a table that was emptied, patched or replaced.
-func (r *recentChanges) note(stmt *sqlite.Stmt, rows int64, index raftlog.Index) {
-	if rows == 0 && stmt.ParameterCount() == 0 {
-		rows = wholeTable
-	}
+// note takes down that the entry at index has changed so many rows of a table.
+func (r *recentChanges) note(a sqlite.Access, rows int64, index raftlog.Index) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, a := range stmt.Accesses() {
-		if !a.Write {
-			continue
-		}
-		if a.Table == "pg_statistic" && !a.Changes {
-			r.analyzed = index
-		}
-		if relation, ok := userTable(a.Table); ok {
-			r.last[relation] = index
-			r.churn[relation] += rows
-		} else if strings.HasPrefix(a.Table, "pg_") {
-			r.system = index
-		}
+	if a.Table == "pg_statistic" && !a.Changes {
+		r.analyzed = index
+	}
+	if relation, ok := userTable(a.Table); ok {
+		r.last[relation] = index
+		r.churn[relation] += rows
+	} else if strings.HasPrefix(a.Table, "pg_") {
+		r.system = index
 	}
 }
 

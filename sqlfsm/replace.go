@@ -79,7 +79,7 @@ func (x *executor) adoptTrees(op *raftlog.Operation) error {
 	if fits, err := x.conn.AdoptTrees(tables, trees, from); err != nil {
 		return err
 	} else if !fits {
-		return errBuildLost
+		return ErrBuildLost
 	}
 	return x.dropTrees(b)
 }

@@ -14,7 +14,7 @@ import (
 
 // The row changes of a prepared transaction
 //
-// Apply rehearses the entry of PREPARE TRANSACTION, and keeps what that did to rows as raftlog.OpChangeRow: for each row the digest of what
+// Up to format 7, apply rehearses the entry of PREPARE TRANSACTION, and keeps what that did to rows as raftlog.OpChangeRow: for each row the digest of what
 // was found, and what is there in the end. So this file is part of the format.
 //
 // A row has its place in the table, SQLite's rowid. Where no INTEGER PRIMARY KEY is that, the
@@ -391,4 +391,37 @@ func withoutRowID[T any](columns []T, layout *sqlite.Layout) []T {
 		return columns
 	}
 	return slices.Concat(columns[:layout.RowID], columns[layout.RowID+1:])
+}
+
+// rehearseByHook is rehearse up to format 7.
+func (t *twoPhase) rehearseByHook(e *raftlog.Entry) (result raftlog.Result, kept []types.Value, err error) {
+	log := &rowLog{room: preparedBytesMax}
+	if t.format.Has(raftlog.PreparedLocks) {
+		log.refusal = ErrTooLargeToPrepare
+	}
+	t.executor.log = log
+	result, err = t.try(e)
+	if t.executor.log = nil; err != nil || result.Status != raftlog.Applied {
+		return result, nil, err
+	}
+	ok := log.hasRoom() && !log.foreign
+	rows, err := t.executor.operationsOf(log, 0)
+	changes := raftlog.Entry{Moment: e.Moment, Settings: e.Settings, Dependencies: e.Dependencies, Rehearsed: true, Operations: rows}
+	format := raftlog.Version5
+	if t.format.Has(raftlog.Slots) { // the change stream has to know which rows only move
+		format = raftlog.Version6
+	}
+	kept = []types.Value{types.BlobValue(raftlog.EncodeEntryAs(format, &changes)), {}}
+	var steps int64
+	for i := range e.Operations {
+		steps += e.Operations[i].StepsMax
+	}
+	if slices.ContainsFunc(e.Operations, func(op raftlog.Operation) bool { return op.Read }) {
+		kept[1] = types.BlobValue(raftlog.EncodeEntryAs(raftlog.Version5, e))
+		ok = ok && steps <= preparedStepsMax && len(kept[1].Bytes) <= preparedBytesMax
+	}
+	if !ok {
+		result = failed(0, ErrTooLargeToPrepare)
+	}
+	return result, kept, err
 }

@@ -8,6 +8,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/treewriter"
 )
 
 // entrySavepoint is the savepoint around the operations of an entry.
@@ -110,7 +111,7 @@ func (a *applier) needsSavepoint(e *raftlog.Entry) bool {
 		return true
 	}
 	op := &e.Operations[0]
-	return op.Kind != raftlog.OpExec || op.Sets > 1 || op.Expect != nil
+	return op.Kind != raftlog.OpExec && op.Kind != raftlog.OpDraw || op.Sets > 1 || op.Expect != nil
 }
 
 func (a *applier) endSavepoint(keep bool) error {
@@ -143,16 +144,11 @@ func (a *applier) operations(e *raftlog.Entry, writesSequences bool) (raftlog.Re
 		a.sequences.mark()
 		x.next(op)
 		matches, err := a.operation(e, op)
-		if err != nil {
-			draws, last := a.sequences.draws()
-			result, err := a.failure(e, op, err)
-			if a.format.Has(raftlog.DrawsOfFailures) { // currval knows what a statement drew that failed
-				result.Draws, result.LastDrawn = draws, last
-			}
-			return result, err
+		if err == nil && matches && i == len(e.Operations)-1 {
+			err = x.trees.End()
 		}
-		if !matches {
-			return conflict(op), nil
+		if err != nil || !matches {
+			return a.refusal(e, op, err)
 		}
 		if writesSequences {
 			if err := a.sequences.flush(); err != nil {
@@ -175,6 +171,27 @@ func (a *applier) operations(e *raftlog.Entry, writesSequences bool) (raftlog.Re
 	return result, nil
 }
 
+// refusal is the result of an entry that has ended at an operation: with an error, or without one for another result than the expected.
+func (a *applier) refusal(e *raftlog.Entry, op *raftlog.Operation, cause error) (result raftlog.Result, err error) {
+	draws, last := a.sequences.draws()
+	switch {
+	case cause == nil:
+		return conflict(op), nil
+	case errors.Is(cause, errOutdated): // The number is that of no condition.
+		return raftlog.Result{Status: raftlog.Outdated, Statement: len(e.Unchanged) + 1}, nil
+	case errors.Is(cause, treewriter.ErrUnknownCollation):
+		return result, notUnderstood(cause)
+	case errors.Is(cause, treewriter.ErrRefused):
+		result = conflict(op)
+	default:
+		result, err = a.failure(e, op, cause)
+	}
+	if a.format.Has(raftlog.DrawsOfFailures) { // currval knows what a statement drew that failed
+		result.Draws, result.LastDrawn = draws, last
+	}
+	return result, err
+}
+
 // operation runs one operation and tells whether its result is the expected.
 func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, error) {
 	x := &a.executor
@@ -182,7 +199,10 @@ func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, erro
 		a.writer.conn.SetVMStepLimit(min(op.StepsMax, most))
 		defer a.writer.conn.SetVMStepLimit(most)
 	}
-	if op.Table != "" {
+	if err := x.settleFor(op); err != nil {
+		return false, err
+	}
+	if op.Table != "" && op.Kind != raftlog.OpWrite {
 		err := x.run(e.Request.Session, op, &x.statements[op.Statement], false)
 		if rowConflict(err) {
 			return false, nil
@@ -200,7 +220,13 @@ func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, erro
 			return false, nil
 		}
 		return true, err
-	case raftlog.OpCatchUpIndex:
+	case raftlog.OpDraw:
+		return true, a.draw(op)
+	case raftlog.OpSetValue:
+		return true, a.setValue(op)
+	case raftlog.OpNotify:
+		return true, a.notifications.send(op.Params)
+	case raftlog.OpCatchUpIndex, raftlog.OpCatchUpKeys:
 		a.store.reclaimer.graft.Load().noteBuild(Build(op.Stage))
 	case raftlog.OpDropBuild:
 		a.store.reclaimer.takeGraft(Build(op.Stage))

@@ -301,3 +301,37 @@ func SequenceAt(oid uint32, value int64, called bool) raftlog.Operation {
 	s := sequence{oid: oid, value: value, called: called}
 	return raftlog.Operation{Kind: raftlog.OpExec, SQL: storeSequence, Params: s.state(), Sequences: true}
 }
+
+var errMalformedDraw = pgerr.New(pgerr.ProtocolViolation, "an operation on a sequence is malformed")
+
+// Draw returns the operation that draws so many values of a sequence.
+func Draw(oid uint32, count int64) raftlog.Operation {
+	return raftlog.Operation{Kind: raftlog.OpDraw, Params: []types.Value{types.IntValue(int64(oid)), types.IntValue(count)}}
+}
+
+// draw is OpDraw.
+func (a *applier) draw(op *raftlog.Operation) (err error) {
+	const valuesMax = 1 << 22
+	if len(op.Params) != 2 || op.Params[1].Int64() > valuesMax {
+		return errMalformedDraw
+	}
+	trees, rows := a.executor.trees, &a.executor.statements[op.Statement].Rows
+	for range op.Params[1].Int64() {
+		if trees.Drawn, err = a.sequences.NextValue(uint32(op.Params[0].Int64())); err != nil {
+			return err
+		}
+		if op.Returns {
+			rows.Columns = 1
+			rows.Append([]types.Value{types.IntValue(trees.Drawn)})
+		}
+	}
+	return nil
+}
+
+// setValue is OpSetValue.
+func (a *applier) setValue(op *raftlog.Operation) error {
+	if len(op.Params) != 3 {
+		return errMalformedDraw
+	}
+	return a.sequences.SetValue(uint32(op.Params[0].Int64()), op.Params[1].Int64(), op.Params[2].Bool())
+}

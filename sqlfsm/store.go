@@ -341,7 +341,8 @@ func (s *Store) Path() string { return s.path }
 
 // NewSpace returns a place for temporary files beside the database, without limits. They are encrypted if the database is.
 func (s *Store) NewSpace() *spill.Space {
-	return &spill.Space{Dir: s.config.Dir, Encrypted: s.config.Key != nil, LimitBytes: -1}
+	const sortBytes = 16 << 20
+	return &spill.Space{Dir: s.config.Dir, Encrypted: s.config.Key != nil, SortBytes: sortBytes, LimitBytes: -1}
 }
 
 // SchemaVersion returns the version of the whole schema in the last committed

@@ -1,6 +1,7 @@
 package sqlfsm
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"sync"
@@ -44,6 +45,9 @@ const understoodBytesMax = 1 << 20
 
 // Vouch marks an entry as understood by this node, which is about to propose it, or returns the error for its client.
 func (s *Store) Vouch(e *raftlog.Entry) error {
+	if err := CheckFormat(cmp.Or(e.Format, s.Version()), e.Operations); err != nil {
+		return err
+	}
 	err := s.vocabulary.understands(e)
 	if e.Vouched = err == nil; err == nil {
 		return nil

@@ -4,6 +4,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/treewriter"
 )
 
 // raiseVersion puts a version in force from the next entry on. A node that does not know it
@@ -20,7 +21,11 @@ func (a *applier) raiseTo(next raftlog.Version) error {
 	if err := raftlog.CheckVersion("the cluster", next, a.store.config.Knows); err != nil || next <= a.applied.version {
 		return err
 	}
-	a.applied.version = next
+	if a.applied.version = next; next.Has(raftlog.TreeWrites) {
+		if err := a.writer.conn.Exec(treewriter.MarksTable); err != nil {
+			return err
+		}
+	}
 	return runWith(a.writer.conn, "UPDATE polyreme_applied SET format = ?1 WHERE id = 1", types.IntValue(int64(next)))
 }
 
@@ -41,4 +46,18 @@ func (s *Store) Version() raftlog.Version {
 		return max(own, s.config.InForce())
 	}
 	return own
+}
+
+// ErrUpgrading refuses a statement that the nodes of the last release could not apply.
+var ErrUpgrading = pgerr.New(pgerr.ObjectNotInPrerequisiteState, "this change of the schema has to wait until the upgrade of the cluster is complete").
+	WithHint("Upgrade or remove the remaining nodes, and run the statement again. \"polyreme status\" names their releases.")
+
+// CheckFormat returns ErrUpgrading if one of some operations needs a later format.
+func CheckFormat(format raftlog.Version, operations []raftlog.Operation) error {
+	for i := range operations {
+		if needs := operations[i].Needs; needs != 0 && !format.Has(needs) {
+			return ErrUpgrading
+		}
+	}
+	return nil
 }

@@ -78,6 +78,7 @@ func (w *Workspace) open(config WorkspaceConfig) (err error) {
 		return err
 	}
 	w.view.executor.begin(raftlog.Moment{})
+	w.view.executor.trees.ForgetSchema()
 	if w.Index, w.Schema, err = s.version(w.Conn); config.At != nil { // A state that is no longer the newest would get an earlier index now (Store.version).
 		w.Index = config.At.Index
 	}

@@ -306,7 +306,7 @@ func (a *attempt) complete(e *raftlog.Entry) {
 		}
 	}
 	if a.placeholders != nil {
-		e.Operations = a.placeholders.Encode(e.Operations)
+		a.placeholders.Encode(e, &a.tx.changes.Session.Operations)
 	}
 }
 

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"polyreme/locks"
@@ -10,6 +11,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/notify"
 	"polyreme/txn/plans"
+	"polyreme/txn/recheck"
 	"polyreme/txn/rowlocks"
 )
 
@@ -20,6 +22,12 @@ type committer struct {
 	ending []raftlog.Operation
 	// trustsLocks tells that the transaction has locked more rows than its entry can check.
 	trustsLocks bool
+	// locksBefore is how many locks the transaction had before those of lockTables.
+	locksBefore int
+	// contested has the tables whose writers can outdate what was evaluated for the last entry.
+	contested []uint32
+	// tracked are the index builds that have to catch up before the entry.
+	tracked []*build
 	// index is where the log has the transaction, and 0 until then.
 	index raftlog.Index
 	// inspection follows the COMMIT in tests, and is nil otherwise.
@@ -98,23 +106,28 @@ func (cm *committer) logChanges(ctx context.Context) error {
 	}
 	var result raftlog.Result
 	for attempt := 0; attempt < replansMax; attempt++ {
-		err := t.reads.check(ctx, result.Status == raftlog.Outdated)
+		err := cm.finishBuilds(ctx)
+		if err == nil {
+			err = t.reads.check(ctx, result.Status == raftlog.Outdated)
+		}
 		if err == nil {
 			result, err = cm.send(ctx)
 		}
 		switch {
 		case err == nil && t.attempt.isOptimistic():
 			return t.attempt.conclude(&result)
+		case errors.Is(err, recheck.ErrViolated):
+			return cm.explainConflict(ctx, &raftlog.Result{Status: raftlog.Outdated})
 		case err != nil, result.Status == raftlog.Applied:
 			return err
 		case result.Status == raftlog.Held:
-			attempt, err = 0, t.awaitPrepared(ctx, &result)
+			attempt, err = 0, cm.awaitPrepared(ctx, &result)
 		case result.Status == raftlog.SchemaChanged:
-			if t.changesSchema() { // Such transactions take turns, since each commit may outdate the entries of the others.
-				t.lockIfPossible(ctx, []locks.Item{locks.OnTurn(0)})
-			}
-			err = t.followNewest(ctx)
+			err = cm.followSchema(ctx)
 		case result.Status == raftlog.Outdated && result.Statement >= len(cm.lockConditions()):
+			if cm.contested != nil {
+				err = cm.holdCommits(ctx, cm.contested)
+			}
 		case result.Status == raftlog.Conflict && len(t.hot.unconfirmed) > 0:
 			err = t.hot.confirm(ctx)
 		case result.Status == raftlog.Conflict:
@@ -132,12 +145,36 @@ func (cm *committer) logChanges(ctx context.Context) error {
 	return rowlocks.ErrUpdated()
 }
 
+// awaitPrepared waits for the prepared transaction that is in the way of the entry. Others may commit meanwhile.
+func (cm *committer) awaitPrepared(ctx context.Context, held *raftlog.Result) error {
+	if len(cm.contested)+len(cm.tracked) > 0 {
+		if err := cm.holdCommits(ctx, nil); err != nil {
+			return err
+		}
+	}
+	return cm.tx.awaitPrepared(ctx, held)
+}
+
+// followSchema prepares the next entry after others have changed the schema, or have raised the format.
+func (cm *committer) followSchema(ctx context.Context) error {
+	t := cm.tx
+	if t.changesSchema() { // Such transactions take turns, since each commit may outdate the entries of the others.
+		t.lockIfPossible(ctx, []locks.Item{locks.OnTurn(0)})
+	}
+	if err := t.followNewest(ctx); err != nil || t.changes.Format == t.node.Store.Version() {
+		return err
+	}
+	t.changes.Replaced = nil
+	return cm.beforeEntry(ctx)
+}
+
 // beforeEntry takes the locks that the entry needs on its way.
 func (cm *committer) beforeEntry(ctx context.Context) error {
 	t := cm.tx
 	if !t.changes.Writes() {
 		return nil
 	}
+	t.changes.Format = t.node.Store.Version()
 	if t.xact != 0 { // The log's refusal would be the outcome of its id.
 		if err := t.hot.confirm(ctx); err != nil {
 			return err
@@ -150,10 +187,20 @@ func (cm *committer) beforeEntry(ctx context.Context) error {
 	if err := (&largeCommit{tx: t}).run(ctx); err != nil {
 		return err
 	}
+	cm.locksBefore = len(t.locks.Items())
 	if t.attempt.isOptimistic() { // It has taken these locks first.
 		return nil
 	}
-	return cm.lockTables(ctx, t.changes.Written())
+	return cm.lockTables(ctx, cm.tables())
+}
+
+// tables returns those whose rows the entry changes, or that get an index whose keys a large commit of others would lack. They are sorted.
+func (cm *committer) tables() []uint32 {
+	s := &cm.tx.changes
+	if len(s.Statements) == 0 {
+		return s.Written()
+	}
+	return slices.Compact(slices.Sorted(slices.Values(append(s.Written(), s.Existing(s.Keyed())...))))
 }
 
 // lockTables waits for large commits that are replacing one of the written tables, and for SERIALIZABLE readers of these tables.

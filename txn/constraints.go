@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
+	"polyreme/txn/changeset"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/tablewriter"
@@ -27,9 +28,14 @@ func (t *Transaction) Await(ctx context.Context, waits []locks.Item) error {
 	return err
 }
 
-// Assert has the log run the query of a constraint that apply does not know, for so many sets of parameters. While locks hold, it finds nothing.
-func (t *Transaction) Assert(query *plans.Plan, params []types.Value, sets int) error {
-	return t.changes.Assert(query, t.settings, params, sets)
+// AssertExclusion has COMMIT check some keys of an EXCLUDE constraint or a deferrable key again. A key may be nil.
+func (t *Transaction) AssertExclusion(p *plans.Plan, x *plan.Exclusion, keys [][]types.Value) error {
+	return t.changes.Assert(p, changeset.Assertion{Index: x.Index.Definition.OID}, []uint32{x.Index.Definition.Table}, keys)
+}
+
+// AssertReference is AssertExclusion for a foreign key that apply does not know.
+func (t *Transaction) AssertReference(p *plans.Plan, k *plan.Reference, keys [][]types.Value) error {
+	return t.changes.Assert(p, changeset.Assertion{ForeignKey: k.Constraint.OID, Referenced: k.Referenced}, k.Tables, keys)
 }
 
 // FindConflict looks for two rows that violate an EXCLUDE constraint or a deferrable key in the newest state, and of which one has one of some keys.
@@ -51,8 +57,8 @@ func (t *Transaction) FindConflict(ctx context.Context, index *descriptor.Index,
 }
 
 // FindDangling is FindConflict for one end of a foreign key. unseen tells that the snapshot of the transaction does not show the violation.
-func (t *Transaction) FindDangling(ctx context.Context, k *plan.Reference, tables []uint32, keys [][]types.Value) (sound int, unseen bool, err error) {
-	err = t.readConstraint(ctx, tables, func(s tablewriter.State) error {
+func (t *Transaction) FindDangling(ctx context.Context, k *plan.Reference, keys [][]types.Value) (sound int, unseen bool, err error) {
+	err = t.readConstraint(ctx, k.Tables, func(s tablewriter.State) error {
 		t.foreignKeys.Use(s.Catalog)
 		key := t.foreignKeys.Find(k.Constraint.OID)
 		if key == nil {

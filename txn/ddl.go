@@ -10,11 +10,14 @@ import (
 	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/storage"
+	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 	"polyreme/txn/changeset"
+	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
 	"polyreme/txn/tablewriter"
 	"polyreme/txn/writebuffer"
@@ -54,6 +57,9 @@ func (t *Transaction) runDefinition(ctx context.Context, p *Portal) (result raft
 		return result, errSchemaConflict()
 	}
 	if !p.Plan.IsLocal() {
+		if err := t.checkFormat(ctx, p.Plan); err != nil {
+			return result, err
+		}
 		t.dropState() // It would keep all that a long statement sends in the write-ahead log.
 	}
 	d := &definition{t.logStatement(p), t, p}
@@ -70,6 +76,20 @@ func (t *Transaction) runDefinition(ctx context.Context, p *Portal) (result raft
 		result.Changed = rows
 	}
 	return result, err
+}
+
+// checkFormat refuses DDL that has to wait for the end of an upgrade.
+func (t *Transaction) checkFormat(ctx context.Context, p *plans.Plan) error {
+	possible := func() bool {
+		return t.node.Store.Version().Has(raftlog.TreeWrites) || !slices.ContainsFunc(p.Ops, func(op plan.Op) bool { return op.Bare })
+	}
+	if possible() {
+		return nil
+	}
+	if err := t.catchUp(ctx); err != nil || possible() {
+		return err
+	}
+	return sqlfsm.ErrUpgrading
 }
 
 // reachRows waits until this node has all rows that the statement has to go over.

@@ -65,7 +65,7 @@ func (cm *committer) proposeUnderLocks(ctx context.Context) (result raftlog.Resu
 		if t.attempt.hasLostWeakLocks() {
 			return result, errRefused
 		}
-		overflow := &bulk.Overflow{Sender: t.sender(), Format: t.node.Store.Version(), NewBuild: t.newBuild}
+		overflow := &bulk.Overflow{Sender: t.sender(), Format: t.changes.Format, NewBuild: t.newBuild}
 		e, err := cm.entry(ctx, overflow)
 		if err != nil {
 			return result, err
@@ -98,7 +98,12 @@ func (cm *committer) entry(ctx context.Context, overflow *bulk.Overflow) (_ *raf
 	if !s.Writes() {
 		return &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: cm.ending}, nil
 	}
-	e := &raftlog.Entry{Moment: t.moment, Writes: s.Written(), ChangesSchema: t.changesSchema() || s.Replaced != nil, Rehearsed: true}
+	evaluated, done, err := cm.evaluate(ctx)
+	defer done()
+	if err != nil {
+		return nil, err
+	}
+	e := &raftlog.Entry{Format: s.Format, Moment: t.moment, Writes: s.Written(), ChangesSchema: t.changesSchema() || s.Replaced != nil, Rehearsed: true}
 	if e.Dirties, e.Costly = t.changes.Cost(); t.hasRun {
 		if err := cm.checkLockedNames(ctx); err != nil {
 			return nil, err
@@ -108,6 +113,7 @@ func (cm *committer) entry(ctx context.Context, overflow *bulk.Overflow) (_ *raf
 	if !cm.isPrepared() {
 		e.Unchanged = append(e.Unchanged, t.reads.conditions()...)
 	}
+	e.Unchanged = append(e.Unchanged, evaluated.conditions...)
 	e.Xact, e.Dependencies = t.xact, s.Dependencies()
 	asksSettings := func(st *changeset.Statement) bool { return st.Plan.Effects.Has(effect.AsksSettings) }
 	e.Settings = t.entrySettings(cm.firstSettings(), slices.ContainsFunc(s.Statements, asksSettings))
@@ -130,6 +136,7 @@ func (cm *committer) entry(ctx context.Context, overflow *bulk.Overflow) (_ *raf
 		return nil, err
 	}
 	t.attempt.complete(e)
+	e.Operations = slices.Insert(e.Operations, 0, evaluated.rechecks...)
 	changeset.AllowSteps(e)
 	e.Operations = append(e.Operations, t.sequencePositions(last)...)
 	after, err := cm.onCommit(ctx, last)

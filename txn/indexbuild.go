@@ -19,7 +19,7 @@ import (
 
 // New indexes
 //
-// The client's node computes all keys of one, and so finds the rows that do not fit. The log builds a small index once more, in the entry of its
+// The client's node computes all keys of one, and so finds the rows that do not fit. A small index is built in the entry of its
 // transaction. The keys of a large one are sorted into a temporary file, and go to the log in short entries (sqlfsm/indexbuild.go). Until COMMIT
 // the transaction itself has the index in its write buffer, if it searches it at all.
 
@@ -64,6 +64,8 @@ type build struct {
 	sender        bulk.Sender
 	keys          *bulk.Content
 	conditions    []raftlog.Condition
+	// resume has the listed rowid at which catching up goes on, or is nil for the first.
+	resume []types.Value
 }
 
 // buildIndexes validates the indexes that the statement defines, and has the log build the large ones.
@@ -83,6 +85,9 @@ func (d *definition) buildIndexes(ctx context.Context) error {
 		}
 		if b.ahead { // The statement may have been laid over a newer catalog meanwhile.
 			st := t.changes.Statements[len(t.changes.Statements)-1]
+			if b.At = t.changes.Rows.View(); b.Tracked {
+				t.commit.tracked = append(t.commit.tracked, b)
+			}
 			st.Built, st.Conditions = append(st.Built, b.Built), append(st.Conditions, b.conditions...)
 		}
 	}
@@ -155,7 +160,7 @@ func (b *build) run(ctx context.Context) error {
 	var err error
 	if b.ahead {
 		err = b.send(ctx)
-		if err != nil && b.Tracked { // The leader would drop it, too. Until then an expression that has failed for a row would keep that row from being mended.
+		if err != nil && b.Tracked { // The leader would drop it, too. Until then each write would be listed.
 			b.sender.Drop(ctx, b.Build)
 		}
 		if errors.Is(err, errLongKey) {
@@ -165,6 +170,12 @@ func (b *build) run(ctx context.Context) error {
 	if err == nil && !b.proven {
 		err = t.readNewestRows(ctx, cat, func(_ *state, trees storage.Snapshot) error { return b.validate(ctx, trees) })
 	}
+	return b.failure(err)
+}
+
+// failure returns the client's error.
+func (b *build) failure(err error) error {
+	t, cat := b.tx, b.plan.NewCatalog
 	if twice, ok := errors.AsType[*descriptor.Duplicate](err); ok {
 		return b.plan.Duplicate(cat, twice.Index, twice.Key, t.ValueEnv(cat))
 	}
@@ -227,25 +238,6 @@ func (b *build) send(ctx context.Context) (err error) {
 	return nil
 }
 
-// track has the log list the rows that others change from now on, if they may.
-func (b *build) track(ctx context.Context) error {
-	if !b.Tracked {
-		return nil
-	}
-	// The triggers name columns, which must still be there.
-	e := &raftlog.Entry{ChangesSchema: true, Operations: b.Build.Track(b.Definition)}
-	e.Dependencies = []raftlog.Dependency{{Relation: b.table.OID, Version: raftlog.SchemaVersion(b.plan.Catalog.VersionOf(b.table.OID))}}
-	release, err := b.betweenPatches(ctx)
-	if err != nil {
-		return err
-	}
-	defer release()
-	if _, _, err := b.sender.Log.Apply(ctx, e); err != nil {
-		return err
-	}
-	return b.tx.reachIndex(ctx, b.tx.index)
-}
-
 // sort keeps the keys that the index has in the newest state, and then lets that state go.
 func (b *build) sort(ctx context.Context) error {
 	t, cat := b.tx, b.plan.NewCatalog
@@ -257,9 +249,9 @@ func (b *build) sort(ctx context.Context) error {
 		return b.keys.Add(list)
 	}}
 	err := t.readNewestRows(ctx, cat, func(newest *state, trees storage.Snapshot) (err error) {
-		var changed storage.Cursor
+		var changed *storage.Rows
 		if b.Tracked {
-			changed, err = b.Build.Changed(trees)
+			changed, err = b.Build.Changed(trees, nil, 0)
 		} else {
 			b.conditions = t.appendUnchanged(nil, b.table, newest)
 			b.Last, err = newest.LastRowID(b.table.Physical)
@@ -283,14 +275,6 @@ func (b *build) sort(ctx context.Context) error {
 	return lister.Flush()
 }
 
-// betweenPatches waits for a patch of the table of a tracked build, and keeps the next one out until release is called. The
-// nodes work its rows into the list of the changed ones, too, which has to stay as it is meanwhile.
-func (b *build) betweenPatches(ctx context.Context) (release func(), err error) {
-	t := b.tx
-	before := len(t.locks.Items())
-	return func() { t.locks.Cut(before) }, t.lockCommitting(ctx, b.table.OID)
-}
-
 // load sends the keys of a build.
 func (b *build) load(ctx context.Context) error {
 	if err := b.sender.Begin(ctx, b.Build.Begin(sqlfsm.IndexShape(b.index.Tree.Keys)), b.keys.Bytes); err != nil {
@@ -302,25 +286,4 @@ func (b *build) load(ctx context.Context) error {
 		done += int64(list.Records)
 		return b.sender.Append(ctx, b.Build, list.Tree, list.Bytes)
 	})
-}
-
-// catchUp applies the concurrent writes to a tracked build until less than a piece is left. If that has not converged after twice the
-// table's rows, it blocks large commits on the table. After as many rows again, it leaves the rest to the statement's entry.
-func (b *build) catchUp(ctx context.Context) error {
-	rows := max(b.tx.pieceBytes()/piecesInLarge/changeBytes, changesMin)
-	patience := 2*b.keys.Records + rows*rows
-	for done := int64(0); b.Tracked && done < 2*patience; done += rows {
-		b.report(CatchingUp, b.keys.Records)
-		release, err := b.betweenPatches(ctx)
-		if err != nil {
-			return err
-		}
-		result, err := b.sender.Piece(ctx, b.Build.CatchUp(b.Definition, rows))
-		if err != nil || len(result.Statements) > 0 && result.Statements[0].Changed < rows {
-			return err
-		} else if done < patience {
-			release()
-		}
-	}
-	return nil
 }

@@ -471,7 +471,7 @@ func (t *Transaction) expectRows(ctx context.Context, p *plans.Plan, rows []lock
 		}
 		defer s.release()
 	}
-	checks, tables := rowlocks.Checks(p, s.catalog, rows, what)
+	checks, tables := rowlocks.Checks(t.node.Store.Version(), p, s.catalog, rows, what)
 	for i := 0; err == nil && i < len(checks); i++ {
 		x := changeset.Expectation{Operation: checks[i], Plan: p, Settings: t.settings, Tables: tables[i:][:1]}
 		if x.Expect, _, err = t.digest(ctx, s, &x); err == nil {

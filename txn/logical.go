@@ -130,5 +130,5 @@ func (t *Transaction) EmitMessage(ctx context.Context, prefix string, content []
 	if err := t.writeHeldBack(nil); err != nil {
 		return err
 	}
-	return t.changes.Emit(t.settings, prefix, content)
+	return t.changes.Emit(prefix, content)
 }

@@ -1,10 +1,13 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"math"
+	"slices"
 
 	"polyreme/locks"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
 	"polyreme/service/sweep"
@@ -33,10 +36,24 @@ func (l *largeCommit) sendPatch(ctx context.Context, sender *bulk.Sender, tables
 	if p.Build, err = t.newBuild(ctx); err != nil {
 		return nil, err
 	}
-	changes, err := sender.BeginChanges(ctx, p.Build, t.node.Store.Version(), dirties)
+	defer t.changes.Tentatively()()
+	var v evaluation
+	err = v.run(ctx, t, func() error {
+		return v.addKeys(func(i *catalog.Index) bool {
+			goes := slices.Contains(tables, i.Table) && t.changes.Definition(i.Physical) == ""
+			if goes && i.Inverted && !slices.Contains(p.Tables, i.Physical) {
+				p.Tables = append(p.Tables, i.Physical)
+			}
+			return goes
+		})
+	})
+	if err != nil {
+		return nil, err
+	}
+	changes, err := sender.BeginChanges(ctx, p.Build, t.changes.Format, dirties)
 	if err == nil {
 		err = t.changes.RowChanges(tables, func(op *raftlog.Operation, under *settings.State) error {
-			return changes.Add(op, t.entrySettings(under, false))
+			return changes.Add(op, t.entrySettings(cmp.Or(under, t.settings), false))
 		})
 	}
 	if err != nil {

@@ -137,14 +137,7 @@ func (l *largeCommit) choose(ctx context.Context) error {
 // building an index gets a patch, whose rows the build can follow.
 func (l *largeCommit) lock(ctx context.Context) error {
 	t := l.tx
-	shared := t.changes.Existing(l.tables())
-	var items []locks.Item
-	for _, table := range t.changes.Existing(t.changes.Written()) { // all at once, and in the order in which everybody takes them
-		if slices.Contains(shared, table) {
-			items = append(items, locks.OnTable(table, locks.Replacing))
-		}
-		items = append(items, locks.OnTable(table, locks.Committing))
-	}
+	items := commitLocks(t.changes.Existing(t.commit.tables()), l.tables())
 	if _, err := t.request(ctx, locks.Request{Items: items, Patience: t.settings.CommitTimeout}); err != nil {
 		return err
 	}
@@ -209,7 +202,7 @@ func (l *largeCommit) read(ctx context.Context) error {
 // inEntry returns what takes the place of the tables' rows there. There may be no patch.
 func (l *largeCommit) inEntry(patch *sqlfsm.Patch) *changeset.Replaced {
 	t, tables := l.tx, l.tables()
-	replaced := &changeset.Replaced{Tables: tables, Conditions: []raftlog.Condition{t.standing}}
+	replaced := &changeset.Replaced{Tables: tables, Whole: l.Whole, Conditions: []raftlog.Condition{t.standing}}
 	if l.slots != 0 && l.Whole != nil {
 		replaced.Conditions = append(replaced.Conditions, raftlog.Condition{Relation: raftlog.SlotsRelation, Index: l.slots})
 	}

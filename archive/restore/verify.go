@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"polyreme/archive"
+	"polyreme/pgsql/descriptor"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/databases"
 	"polyreme/sqlfsm/replay"
@@ -149,7 +150,7 @@ func dropBuilds(ctx context.Context, m *databases.Machine, f *databases.File) er
 	return applyOwn(m, &e)
 }
 
-// checkIntegrity has SQLite go over all pages, and compare each index with its table. That would find fault with what is
+// checkIntegrity has SQLite go over all pages, and compares each index with its table. SQLite would find fault with what is
 // being built, and with pages that wait to be freed, so these go first.
 func checkIntegrity(ctx context.Context, m *databases.Machine, f *databases.File) error {
 	if err := dropBuilds(ctx, m, f); err != nil {
@@ -167,13 +168,9 @@ func checkIntegrity(ctx context.Context, m *databases.Machine, f *databases.File
 	defer w.Forget()
 	w.Begin(ctx, r.Conn)
 	defer w.End()
-	// Indexes call functions. Rows may violate a CHECK that is NOT VALID.
-	if err := errors.Join(replay.Settings(r.Env, nil), new(replay.Schema).Load(r.Conn, r.Env, false), r.Conn.Exec("PRAGMA ignore_check_constraints = ON")); err != nil {
-		return err
-	}
-	says, err := r.Conn.QueryText("PRAGMA integrity_check(1)")
-	if err == nil && says != "ok" {
-		return fmt.Errorf("%w: SQLite says %q", ErrDiffers, says)
+	err = replay.Check(r.Conn, r.Env, f.NewSpace())
+	if errors.Is(err, replay.ErrUnsound) || errors.Is(err, descriptor.ErrMismatch) {
+		return fmt.Errorf("%w: %w", ErrDiffers, err)
 	}
 	return err
 }

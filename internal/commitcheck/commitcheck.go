@@ -24,6 +24,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/replay"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn"
 )
@@ -172,7 +173,10 @@ func (s *Seen) Compare(store *sqlfsm.Store, others Others) error {
 		return err
 	}
 	defer stored.Close()
-	indexes := newIndexChecker(stored, s.catalog)
+	stored.Env.SpillTo(store.NewSpace())
+	if err := replay.Equip(stored.Env, s.catalog); err != nil {
+		return err
+	}
 	for _, t := range s.tables {
 		rows, err := readRows(stored.Conn, t.query)
 		if err != nil {
@@ -187,7 +191,7 @@ func (s *Seen) Compare(store *sqlfsm.Store, others Others) error {
 		if lost != "" || added != "" {
 			return fmt.Errorf("table %s is not stored as the session saw it\nonly seen: %s\nonly stored: %s", t.Name, cmp.Or(lost, "none"), cmp.Or(added, "none"))
 		}
-		if err := indexes.check(t.Relation); err != nil {
+		if err := replay.CheckTable(stored.Conn, stored.Env, s.catalog, t.Relation); err != nil {
 			return err
 		}
 	}

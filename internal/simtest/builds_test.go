@@ -218,7 +218,7 @@ func (c *cluster) interrupt(random *rand.Rand, sql string, fault, keys int, done
 	c.compare()
 	for _, m := range c.members {
 		left := m.ask("SELECT count(*) FROM sqlite_schema WHERE name LIKE 'polyreme_build%'")
-		if says := m.ask("PRAGMA integrity_check"); says != "ok" || left != "0" {
+		if says := m.checkFile(); says != "ok" || left != "0" {
 			c.t.Errorf("fault %d at %d keys of %s: %s has %s things left of the build, and says %.200s", fault, keys, sql, m.name, left, says)
 		}
 	}

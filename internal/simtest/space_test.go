@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"polyreme/sqlfsm/replay"
 )
 
 // spaceCluster starts three nodes, with a table of about 8 MB and after it one of 2 MB.
@@ -62,7 +64,7 @@ func TestNodesKilledWhileTheyGiveSpaceBack(t *testing.T) {
 		time.Sleep(time.Minute)
 		c.compare()
 		for _, m := range c.members {
-			if says, size := m.ask("PRAGMA integrity_check"), m.ask("PRAGMA page_count"); says != "ok" || len(size) > 4 || m.run.Store().First().Stats().FreeBytes > 1<<20 {
+			if says, size := m.checkFile(), m.ask("PRAGMA page_count"); says != "ok" || len(size) > 4 || m.run.Store().First().Stats().FreeBytes > 1<<20 {
 				t.Errorf("%s has %s pages, %+v: %.200s", m.name, size, m.run.Store().First().Stats(), says)
 			}
 			if n := c.numberOn(m, "SELECT sum(n) + count(*) FROM register"); n != 2120 {
@@ -129,4 +131,17 @@ func TestDiskNearlyFull(t *testing.T) {
 		c.want(client, "INSERT INTO register VALUES (-1)", "")
 		c.compare()
 	})
+}
+
+// checkFile returns "ok", or what is wrong with the pages or the indexes of a node.
+func (m *member) checkFile() string {
+	r, err := m.run.Store().First().Reader(context.Background())
+	if err == nil {
+		defer r.Release()
+		err = replay.Check(r.Conn, r.Env, m.run.Store().First().NewSpace())
+	}
+	if err != nil {
+		return err.Error()
+	}
+	return "ok"
 }

@@ -35,7 +35,7 @@ var order = strings.Fields(`
 	pgsql/catalog pgsql/exec/expr pgsql/exec/rowstore pgsql/exec pgsql/descriptor
 
 	logical/changes logical/plugins logical/publisher
-	sqlfsm sqlfsm/databases locks archive/store archive
+	sqlfsm/treewriter sqlfsm sqlfsm/databases locks archive/store archive
 
 	pgsql/plan/distribution pgsql/plan/tree pgsql/plan/typeconv pgsql/plan/lookup
 	pgsql/plan/emit pgsql/plan/deparse pgsql/plan/analyze pgsql/plan/ddl pgsql/plan/admin
@@ -43,7 +43,7 @@ var order = strings.Fields(`
 	sqlfsm/replay pgsql/plpgsql archive/restore
 
 	service/sequence service/statistics
-	txn/writebuffer txn/tablewriter txn/plans txn/resultset txn/placeholder txn/deferred txn/local txn/changeset txn/catalogrows txn/rowlocks txn/bulk
+	txn/writebuffer txn/tablewriter txn/plans txn/resultset txn/placeholder txn/deferred txn/local txn/changeset txn/recheck txn/catalogrows txn/rowlocks txn/bulk
 	service/advisorylock service/notify service/oid service/xactid
 	service/cumulative service/querystats service/backfill service/sweep service/diskspace
 	txn

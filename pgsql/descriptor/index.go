@@ -170,6 +170,57 @@ func Evaluates(i *catalog.Index) bool {
 	return i.Physical != "" && !i.Computed && (i.Where != "" || i.HasColumn(0))
 }
 
+// IsPlain tells whether an index has an entry for each row, whose keys are copies of fields. Apply keeps such an index by itself. The
+// entry of a transaction has to bring the keys of all others.
+func IsPlain(cat *catalog.Catalog, i *catalog.Index) bool {
+	plain := !i.Inverted && i.Where == ""
+	for n := 0; plain && n < len(i.Columns); n++ {
+		plain = IsCopy(cat, i, n)
+	}
+	return plain || i.Physical == ""
+}
+
+// IsCopy tells whether the key with a number is stored just as a field of the row is.
+func IsCopy(cat *catalog.Catalog, i *catalog.Index, n int) bool {
+	return (i.Columns[n].Num != 0 || i.Computed) && !(i.NullsNotDistinct && i.Immediate()) && cat.ExactCollation(i, n) == ""
+}
+
+// Entries returns those that the index has for a row, as the log carries them (raftlog.RowChange.Keys). Several terms are sorted.
+func (ix *Index) Entries(env *builtin.Env, row []types.Value) (entries [][]types.Value, err error) {
+	key, err := ix.AppendKey(nil, env, row)
+	if len(key) == 0 || err != nil {
+		return nil, err
+	} else if !ix.Tree.Inverted {
+		return [][]types.Value{types.CloneRow(key)}, nil
+	}
+	if class := ix.Definition.NearestClass(); class != nil {
+		code := []byte{}
+		if !key[0].IsNull() {
+			code = class.Code(code, key[0])
+		}
+		return [][]types.Value{{types.IntValue(ix.blockRows()), types.BlobValue(code)}}, nil
+	}
+	terms, err := ix.Terms(env, key)
+	values := make([]types.Value, len(terms))
+	for i, term := range terms {
+		values[i] = types.BlobValue(term)
+	}
+	return slices.Collect(slices.Chunk(values, 1)), err
+}
+
+// Open returns a reader of the fields Reads.
+func (ix *Index) Open(trees storage.Snapshot) (*storage.Rows, error) {
+	return storage.OpenRows(trees, ix.Search.Table.Tree, ix.Select(), len(ix.Search.Table.Fields))
+}
+
+// ReadNames returns the names of these fields, each once and in the order of the table.
+func (ix *Index) ReadNames() (names []string) {
+	for _, c := range ix.Select() {
+		names = append(names, c.Name)
+	}
+	return names
+}
+
 // Select returns the columns by which a cursor reads the fields Reads into a row.
 func (ix *Index) Select() []storage.Column {
 	return slices.DeleteFunc(ix.Search.Table.Select(), func(c storage.Column) bool { return !slices.Contains(ix.Reads, c.Slot) })
@@ -178,8 +229,7 @@ func (ix *Index) Select() []storage.Column {
 // EachKey gives take the key of each row that the index should have, in the order of the table. row has only the fields Reads.
 func (ix *Index) EachKey(trees storage.Snapshot, env *builtin.Env, take func(rowid int64, key, row []types.Value) error) error {
 	const rowWork = 100
-	table := ix.Search.Table
-	rows, err := storage.OpenRows(trees, table.Tree, ix.Select(), len(table.Fields))
+	rows, err := ix.Open(trees)
 	if err != nil {
 		return err
 	}

@@ -82,7 +82,7 @@ func (ix *Index) EachPosting(trees storage.Snapshot, env *builtin.Env, take func
 
 func (ix *Index) eachBlockOfCodes(trees storage.Snapshot, env *builtin.Env, take func(record []types.Value) error) error {
 	class := ix.Definition.NearestClass()
-	rows := int64(nearest.BlockRows(class.CodeBytes(ix.Definition.Columns[0].Typmod)))
+	rows := ix.blockRows()
 	var first int64
 	var block, code []byte
 	flush := func() error {
@@ -106,4 +106,26 @@ func (ix *Index) eachBlockOfCodes(trees storage.Snapshot, env *builtin.Env, take
 		return err
 	}
 	return flush()
+}
+
+// blockRows is how many rowids a block of codes spans.
+func (ix *Index) blockRows() int64 {
+	return int64(nearest.BlockRows(ix.Definition.NearestClass().CodeBytes(ix.Definition.Columns[0].Typmod)))
+}
+
+// UnfilledTerm is the key of the record that says how far an index is filled.
+var UnfilledTerm = []types.Value{types.BlobValue([]byte{inverted.Unfilled})}
+
+// Unfilled tells whether an inverted index may lack rows, and from which rowid on.
+func Unfilled(trees storage.Snapshot, postings *storage.Tree) (from int64, lacks bool, err error) {
+	records, err := trees.Open(postings, storage.Fetching)
+	if err != nil {
+		return 0, false, err
+	}
+	if lacks, err = storage.Find(records, UnfilledTerm); !lacks {
+		return 0, false, err
+	}
+	var key [2]types.Value
+	err = records.Keys(key[:])
+	return key[1].Int64(), true, err
 }

@@ -98,9 +98,12 @@ func newSearch(cat *catalog.Catalog, table *catalog.Relation, columns []int16, t
 
 // implies tells whether all rows of the search meet the predicate of an index, which may be "".
 func (s *Search) implies(predicate string) bool {
-	return predicate == "" || slices.ContainsFunc(s.Terms, func(t Term) bool {
-		return predicate == "("+catalog.QuoteIdent(t.Column.Name)+" IS NOT NULL)" && !types.IsRow(t.Column.Type)
-	})
+	return predicate == "" || slices.ContainsFunc(s.Terms, func(t Term) bool { return SaysNotNull(predicate, t.Column) })
+}
+
+// SaysNotNull tells whether the predicate of an index holds for just the rows that have a value in a column.
+func SaysNotNull(predicate string, c *catalog.Column) bool {
+	return predicate == "("+catalog.QuoteIdent(c.Name)+" IS NOT NULL)" && !types.IsRow(c.Type) && !c.IsVirtual()
 }
 
 // pathBy returns the path through an index, which has no values if the index cannot serve.

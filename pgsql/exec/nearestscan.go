@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"polyreme/pgsql/builtin/inverted"
 	"polyreme/pgsql/builtin/nearest"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/storage"
@@ -139,11 +140,14 @@ func (it *nearestScan) rank(rowid int64) {
 func (it *nearestScan) selectCandidates() {
 	selection := nearest.Selection{Least: it.selects, After: it.after}
 	var row [3]types.Value
+	var unfilled *int64 // The index has some of the rows from there on, which are all ranked already.
 	for more := moved(it.index.Seek(nil, false, false)); more; more = moved(it.index.Step(false)) {
 		expr.Check(it.blocks.Read(row[:]))
 		first, block := row[postingBlock].Int64(), row[postingRows].Bytes
-		if it.r.Charge(rowWork + len(block)); row[postingKey].Bytes[0] != nearest.List && it.after == nil {
-			it.rankUnfilled(first)
+		if it.r.Charge(rowWork + len(block)); row[postingKey].Bytes[0] == inverted.Unfilled {
+			if unfilled = new(first); it.after == nil {
+				it.rankUnfilled(first)
+			}
 		}
 		for len(block) > 0 {
 			offset, code, rest, err := nearest.CutEntry(block)
@@ -152,7 +156,9 @@ func (it *nearestScan) selectCandidates() {
 			if block = rest; len(code) > 0 && it.bound != nil {
 				candidate.Key = nearest.KeyOf(it.bound(code))
 			}
-			selection.Offer(candidate)
+			if unfilled == nil || candidate.RowID < *unfilled {
+				selection.Offer(candidate)
+			}
 		}
 	}
 	it.candidates, it.after = selection.Result()

@@ -16,10 +16,11 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// Describe returns the descriptor of a table, with all its b-trees.
+// Describe returns the descriptor of a table, with all its trees.
 func Describe(cat *catalog.Catalog, table *catalog.Relation) (_ *descriptor.Table, err error) {
 	defer lookup.Recover(&err)
-	return newPlanner("", lookup.Options{Catalog: cat}, analyze.CatalogText).describe(table, descriptor.IsOrdered), nil
+	hasTree := func(i *catalog.Index) bool { return descriptor.IsRowID(i) || i.Physical != "" }
+	return newPlanner("", lookup.Options{Catalog: cat}, analyze.CatalogText).describe(table, hasTree), nil
 }
 
 // DescribeIndex returns the descriptor of an index that has a tree.
@@ -39,13 +40,6 @@ func (a planner) describeIndex(table *catalog.Relation, index *catalog.Index) *d
 		ix.Conflicts = own.function(x)
 	}
 	return ix
-}
-
-// IndexSQL returns the definition by which SQLite computes the same keys as the descriptor of an index.
-func IndexSQL(cat *catalog.Catalog, table *catalog.Relation, index *catalog.Index) (_ string, err error) {
-	defer lookup.Recover(&err)
-	options := lookup.Options{Catalog: cat, SearchPath: []string{"pg_catalog", table.SchemaName, "public"}}
-	return ddl.New(analyze.New("", options, analyze.CatalogText)).IndexSQL(table, index), nil
 }
 
 // canRefuse tells whether the table writer needs an index: it is unique, or has an expression that may fail.

@@ -144,8 +144,8 @@ type Reference struct {
 	Restricts     bool         // its check cannot be deferred
 	FollowsAction bool         // the check comes after an action: its own, or that of a partitioned table
 	Always        bool         // its check may fail although no key is missing
-	// Assertion, of a key that is Asserted, is its query for the log. It has a row where the key is referred to, and is not there.
-	Assertion *Formula
+	// Tables, of a key that is Asserted, are those at both of its ends.
+	Tables []uint32
 }
 
 // RuledAction is the statements that rules make of the action of a foreign key.

@@ -15,7 +15,6 @@ import (
 type Exclusion struct {
 	Constraint *catalog.Constraint
 	Index      *descriptor.Index
-	Pair       *Formula // is for the log: it has a row where one with the key of the new row conflicts with another
 	Key        *Formula // has the key of the new row, if the index has that row
 	Arbiter    bool     // ON CONFLICT DO NOTHING skips the rows that would violate it
 	path       []string // by which its error names functions
@@ -39,7 +38,7 @@ func (c *changing) exclusions(changes func(*catalog.Column) bool) {
 	for _, i := range excluding(c.Relation, c.Event, changes) {
 		by := ddl.NewExclusion(c.analyzer, c.Relation, i)
 		x := Exclusion{
-			Constraint: c.Relation.ConstraintByOID(i.Constraint), Pair: c.constraintQuery(by.Pair(c.newRow())), Key: c.formula("key "+i.Name, by.Key(c.newRow()), nil),
+			Constraint: c.Relation.ConstraintByOID(i.Constraint), Key: c.formula("key "+i.Name, by.Key(c.newRow()), nil),
 			Arbiter: slices.Contains(c.arbiters, i), path: c.names.Options.SearchPath, Index: c.describeIndex(c.Relation, i),
 		}
 		c.Exclusions = append(c.Exclusions, x)

@@ -6,7 +6,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan/distribution"
-	"polyreme/pgsql/plan/emit"
 	queryplanner "polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/plan/tree"
 )
@@ -72,16 +71,6 @@ func (p rowPlanner) planByKeys(about string, q *tree.Query, b tree.Binding) *Sta
 	config.WithFunction = len(q.Targets) == 1 && len(q.From) == 0 && q.Where == nil
 	part.Planned = queryplanner.Plan(q, config)
 	return part
-}
-
-// constraintQuery is formula for the query of a constraint, which only the log runs. So it is a text for SQLite.
-func (p rowPlanner) constraintQuery(q *tree.Query) *Formula {
-	b := &binding{numbers: map[int]int{}}
-	p.names.Common.Binding = b
-	defer func() { p.names.Common.Binding = nil }()
-	part := p.partOf(q)
-	part.SQL = emit.Query(&p.names.Common, q)
-	return &Formula{Part: p.add(part), Params: b.params, Columns: len(q.Targets)}
 }
 
 // partOf begins the plan of a query that is a part.

@@ -3,13 +3,11 @@ package plan
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -98,7 +96,7 @@ func (a planner) keysOff(rel *catalog.Relation) bool {
 func (c *changing) references(changes func(*catalog.Column) bool) {
 	c.referredTo(slices.DeleteFunc(c.referring(c.Relation, c.Event, changes), func(ref catalog.ForeignKeyRef) bool { return slices.Contains(c.above, ref) }))
 	for _, ref := range inOrderOfCreation(c.ownKeys(c.Relation, c.Event, changes)) {
-		c.RowChange.Keys = append(c.RowChange.Keys, c.reference(ref, ref.Constraint.Columns, c.New, false))
+		c.RowChange.Keys = append(c.RowChange.Keys, c.reference(ref, ref.Constraint.Columns, false))
 	}
 }
 
@@ -114,13 +112,13 @@ func (c *changing) referredTo(refs []catalog.ForeignKeyRef) {
 	for _, ref := range inOrderOfCreation(refs) {
 		act, columns := action{ref, c.Event, c.Relation.OID}, c.referredColumns(c.Relation, ref)
 		if act.kind() == 'r' {
-			r := c.reference(ref, columns, c.Old, true)
+			r := c.reference(ref, columns, true)
 			r.Referenced, r.Restricts = true, true
 			if c.RowChange.Keys = append(c.RowChange.Keys, r); !c.asserted(ref) {
 				continue
 			}
 		}
-		r := c.reference(ref, columns, c.Old, false)
+		r := c.reference(ref, columns, false)
 		r.Referenced, r.Restricts, r.FollowsAction = true, act.kind() != 'a', act.acts()
 		switch {
 		case !act.acts() || ref.Constraint.Parent != 0:
@@ -135,39 +133,18 @@ func (c *changing) referredTo(refs []catalog.ForeignKeyRef) {
 
 // reference plans the check of a key that some columns of the old or the new row have. With always it fails also
 // where another row has got that key, as RESTRICT does. Such a check is never asserted, since later statements may bring the key back.
-func (c *changing) reference(ref catalog.ForeignKeyRef, columns []int16, row func(int) int, always bool) Reference {
+func (c *changing) reference(ref catalog.ForeignKeyRef, columns []int16, always bool) Reference {
 	r := Reference{ForeignKeyRef: ref, Asserted: c.asserted(ref) && !always, Always: always}
 	for _, num := range columns {
 		r.Places = append(r.Places, c.at(num))
 	}
 	if r.Asserted {
-		r.Assertion = c.assertion(&r, row)
+		for _, table := range append(catalog.FamilyBy(c.names.Catalog.RelationByOID(ref.Constraint.RefRelation), c.names.Children), ref.Relation) {
+			r.Tables = append(r.Tables, table.OID)
+			c.names.Use(table)
+		}
 	}
 	return r
-}
-
-// assertion plans Reference.Assertion.
-func (c *changing) assertion(r *Reference, row func(int) int) *Formula {
-	f, ref := &Formula{}, r.ForeignKeyRef
-	var values []string
-	for i, place := range r.Places {
-		values, f.Params = append(values, "?"+strconv.Itoa(i+1)+c.keyCollation(ref, i)), append(f.Params, row(place))
-	}
-	k, own := ref.Constraint, []*catalog.Relation{ref.Relation}
-	parents := catalog.FamilyBy(c.names.Catalog.RelationByOID(k.RefRelation), c.names.Children)
-	part := &Statement{Kind: Read}
-	if k.Period {
-		part.SQL = "SELECT 1 FROM " + ref.Relation.Physical + " AS t WHERE " + emit.RefersInTime(ref, values, row(0) != c.New(0)) + " AND NOT " + emit.Covered(ref, parents)
-	} else {
-		match := c.keyMatch(ref)
-		part.SQL = "SELECT 1 WHERE CASE WHEN NOT " + emit.HasKey(parents, k.RefColumns, values, match) + " THEN " + emit.HasKey(own, k.Columns, values, match) + " END"
-	}
-	for _, table := range append(own, parents...) {
-		part.ReadsRelations = append(part.ReadsRelations, table.OID)
-		c.names.Use(table)
-	}
-	f.Part = c.add(part)
-	return f
 }
 
 // action plans the change of the rows that refer to some keys, which are at some places of the old rows.

@@ -21,6 +21,8 @@ type Serial struct {
 	Least int64
 	// Returned has the places of the column in the rows of RETURNING.
 	Returned []int
+	// IsRowID tells that the column is the rowid of its table.
+	IsRowID bool
 }
 
 // describeBounded sets Writing.SelfContained, and all that goes with it, for a write whose text bounds its work.
@@ -85,11 +87,12 @@ func (a planner) findSerial(st *Statement, q *tree.Query, c *RowChange) {
 	least, integer := leastIntegers[column.Type]
 	fits := integer && sequence.Min >= least && sequence.Max <= ^least
 	steady := !sequence.Cycle && sequence.Increment == int64(int32(sequence.Increment))
-	if !fits || !steady || c.evaluates(st.Modify.Parts[c.Write].Table, c.at(column.Num)) {
+	inLoggedKey := func(i *catalog.Index) bool { return i.HasColumn(column.Num) && !descriptor.IsPlain(a.names.Catalog, i) }
+	if !fits || !steady || slices.ContainsFunc(c.Relation.Indexes, inLoggedKey) || c.evaluates(st.Modify.Parts[c.Write].Table, c.at(column.Num)) {
 		return
 	}
 	if returned, plain := placesAmong(q.Targets, q.Write.Target, column); plain {
-		st.Serial = &Serial{Column: column, Sequence: a.names.Catalog.RelationByOID(oid), Least: least, Returned: returned}
+		st.Serial = &Serial{Column: column, Sequence: a.names.Catalog.RelationByOID(oid), IsRowID: column.Physical == c.Relation.RowID, Least: least, Returned: returned}
 		st.relyOn(st.Serial.Sequence)
 	}
 }

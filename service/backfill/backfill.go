@@ -1,18 +1,21 @@
 // Package backfill gives new inverted indexes the rows that their tables had before, in entries so
 // small that other writes hardly wait. Until then queries read what an index lacks from its table.
+//
+// Writers give an index the terms of their rows from the start. An entry of this package adds those of the next rows, on the condition that
+// these rows are as it has read them.
 package backfill
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"time"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
-	"polyreme/txn/plans"
 )
 
 const (
@@ -20,6 +23,8 @@ const (
 	rowsMax   = 4096
 	entryTime = 250 * time.Millisecond // beyond which the next one has fewer rows
 	entryWait = 10 * time.Second
+	termsMax  = 32 << 10 // after which an entry takes no further row
+	bytesMax  = 1 << 20  // likewise
 )
 
 // Filler fills the indexes of a database. It belongs to one goroutine.
@@ -34,7 +39,7 @@ type Filler struct {
 // Fill fills the indexes of cat, until something is in the way. It is to be called again and again.
 func (f *Filler) Fill(ctx context.Context, cat *catalog.Catalog) {
 	cookie := f.Store.SchemaCookie()
-	if f.done == cookie || cat.Version != uint64(f.Store.SchemaVersion()) {
+	if f.done == cookie || !f.Store.Version().Has(raftlog.TreeWrites) || cat.Version != uint64(f.Store.SchemaVersion()) {
 		return
 	}
 	for _, r := range cat.Relations() {
@@ -50,47 +55,37 @@ func (f *Filler) Fill(ctx context.Context, cat *catalog.Catalog) {
 }
 
 func (f *Filler) fill(ctx context.Context, cat *catalog.Catalog, index *catalog.Relation) error {
-	r, err := f.Store.Lease(ctx)
-	if err != nil {
-		return err
-	}
-	left, err := r.Conn.QueryInt64(ddl.Unfilled(index.Index))
-	if r.Release(); err != nil || left == 0 {
-		return err
-	}
-	for rows, first := int64(rowsFirst), time.Now(); ; {
+	// The first entry has no rows. Once that is applied, no writer of format 7 can leave out a row that is not read yet.
+	for rows, first := 0, time.Now(); ; {
 		began := time.Now()
-		switch result, err := f.step(ctx, cat, index, rows); {
+		e, err := f.nextEntry(ctx, cat, index.Index, rows)
+		if unfit, ok := errors.AsType[unfitRow](err); ok {
+			f.Logger.Warn("a row cannot be indexed: queries read the table from there on; mend the row and create the index anew",
+				"index", index.Name, "sqlstate", pgerr.Code(unfit.error))
+			return nil
+		} else if e == nil {
+			if err == nil && rows > 0 {
+				f.Logger.Info("index filled", "index", index.Name, "took", time.Since(first))
+			}
+			return err
+		}
+		switch result, err := f.propose(ctx, e); {
 		case err != nil:
 			return err
-		case result.Status == raftlog.Failed && rows == 1:
-			f.Logger.Warn("a row cannot be indexed: queries read the table from there on; mend the row and create the index anew",
-				"index", index.Name, "sqlstate", result.Err.Code)
-			return nil
-		case result.Status == raftlog.Failed:
+		case result.Status == raftlog.Outdated && rows > 1:
 			rows = max(1, rows/8)
 		case result.Status != raftlog.Applied:
 			return result.Unexpected()
-		case result.Statements[0].Changed == 0:
-			f.Logger.Info("index filled", "index", index.Name, "took", time.Since(first))
-			return nil
 		case time.Since(began) > entryTime && rows > rowsFirst:
 			rows /= 2
 		default:
-			rows = min(2*rows, rowsMax)
+			rows = min(cmp.Or(2*rows, rowsFirst), rowsMax)
 		}
 	}
 }
 
-func (f *Filler) step(ctx context.Context, cat *catalog.Catalog, index *catalog.Relation, rows int64) (raftlog.Result, error) {
-	st, err := plan.FillIndex(cat, index.Index, rows)
-	if err != nil {
-		return raftlog.Result{}, err
-	}
+func (f *Filler) propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, error) {
 	ctx, done := context.WithTimeout(ctx, entryWait)
 	defer done()
-	return f.Propose(ctx, &raftlog.Entry{
-		Rehearsed: true, Costly: true, Grows: true, Operations: plans.AppendOperations(nil, st, nil, 0),
-		Dependencies: []raftlog.Dependency{{Relation: index.Index.Table, Version: raftlog.SchemaVersion(index.Version)}},
-	})
+	return f.Propose(ctx, e)
 }

@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 )
 
 // Log orders entries.
@@ -17,10 +18,8 @@ type Log interface {
 
 // Draw draws n values of a sequence through the log, at a time.
 func Draw(ctx context.Context, log Log, now time.Time, oid uint32, n int, limit time.Duration) ([]int64, error) {
-	op := raftlog.Operation{Kind: raftlog.OpExec, SQL: "SELECT nextval_oid(?1)", Sets: n, Returns: true}
-	for range n {
-		op.Params = append(op.Params, types.IntValue(int64(oid)))
-	}
+	op := sqlfsm.Draw(oid, int64(n))
+	op.Returns = true
 	result, err := apply(ctx, log, now, op, limit)
 	if err != nil {
 		return nil, err
@@ -38,7 +37,7 @@ func Draw(ctx context.Context, log Log, now time.Time, oid uint32, n int, limit 
 // Set is setval through the log, at a time.
 func Set(ctx context.Context, log Log, now time.Time, oid uint32, value int64, called bool, limit time.Duration) error {
 	_, err := apply(ctx, log, now, raftlog.Operation{
-		Kind: raftlog.OpExec, SQL: "SELECT setval3_oid(?1, ?2, ?3)", Returns: true,
+		Kind:   raftlog.OpSetValue,
 		Params: []types.Value{types.IntValue(int64(oid)), types.IntValue(value), types.BoolValue(called)},
 	}, limit)
 	return err

@@ -17,13 +17,12 @@ import (
 )
 
 // The constraints that apply does not know are checked when all rows of a statement are written: EXCLUDE, deferrable keys, and some foreign keys.
-// Before an EXCLUDE constraint or a deferrable key, the transaction waits for others whose rows conflict with its own. The log gets a
-// query for each, which must find nothing. That query follows the rows, and fails only where a lock was lost or not taken.
+// Before an EXCLUDE constraint or a deferrable key, the transaction waits for others whose rows conflict with its own. COMMIT checks
+// each once more, which fails only where a lock was lost or not taken.
 
-// assertion is such a query for some rows.
+// assertion is such a check for some rows.
 type assertion struct {
 	constraint *catalog.Constraint
-	query      *plan.Formula
 	mayWait    bool // if the constraint is deferred
 	events     *list
 	exclusion  *plan.Exclusion // or
@@ -36,7 +35,9 @@ type assertions []*assertion
 
 // cover has an assertion, or one like it, cover an event.
 func (r *run) cover(all *assertions, a assertion, e event) error {
-	at := slices.IndexFunc(*all, func(other *assertion) bool { return other.query == a.query && other.mayWait == a.mayWait })
+	at := slices.IndexFunc(*all, func(other *assertion) bool {
+		return other.exclusion == a.exclusion && other.key == a.key && other.mayWait == a.mayWait
+	})
 	if at < 0 {
 		a.events = new(list)
 		at, *all = len(*all), append(*all, new(a))
@@ -73,7 +74,7 @@ func (r *run) exclude(events *list) error {
 			return err
 		}
 		return r.cover(&asserted, assertion{
-			constraint: x.Constraint, query: x.Pair, mayWait: mayWait || waits[x] != nil, exclusion: x, waits: waits[x],
+			constraint: x.Constraint, mayWait: mayWait || waits[x] != nil, exclusion: x, waits: waits[x],
 		}, e)
 	})
 	if err != nil {
@@ -199,7 +200,7 @@ func (r *run) assertLater(a *assertion) error {
 	}
 	fulfil := func(ctx context.Context, events []event) error { return r.assertSome(ctx, a, events) }
 	return a.events.each(func(_ int, e event) error {
-		return r.leave(deferred.Duty{Constraint: a.constraint, Query: a.query}, e, fulfil)
+		return r.leave(deferred.Duty{Constraint: a.constraint, Exclusion: a.exclusion, Asserted: a.key}, e, fulfil)
 	})
 }
 
@@ -228,20 +229,16 @@ func (r *run) assertAll(a *assertion) error {
 	return cmp.Or(err, excluded)
 }
 
-// assertSome checks a constraint for some events, and gives the log its query.
+// assertSome checks a constraint for some events, and gives the transaction their keys.
 func (r *run) assertSome(ctx context.Context, a *assertion, events []event) error {
-	check := r.checkDangling
 	if a.exclusion != nil {
-		check = r.checkConflicts
+		return r.checkConflicts(ctx, a, events)
 	}
-	if err := check(ctx, a, events); err != nil {
+	if err := r.checkDangling(ctx, a, events); err != nil {
 		return err
 	}
-	var params []types.Value
-	for _, e := range events {
-		params = append(params, r.arguments(a.query, e.frame)...)
-	}
-	return r.tx.Assert(r.plan.OfPart(a.query.Part), params, len(events))
+	keys, _ := keysOf(a.key, events)
+	return r.tx.AssertReference(r.plan, a.key, keys)
 }
 
 // checkConflicts is the check of an EXCLUDE constraint or a deferrable key. Of two rows that exclude each other the later one is told.
@@ -253,6 +250,9 @@ func (r *run) checkConflicts(ctx context.Context, a *assertion, events []event) 
 		if keys[len(keys)-1-i], err = later.first(x.Key, e.frame); err != nil {
 			return err
 		}
+	}
+	if err := r.tx.AssertExclusion(r.plan, x, keys); err != nil {
+		return err
 	}
 	for {
 		sound, pair, err := r.tx.FindConflict(ctx, x.Index, keys)
@@ -275,7 +275,7 @@ func (r *run) checkConflicts(ctx context.Context, a *assertion, events []event) 
 func (r *run) checkDangling(ctx context.Context, a *assertion, events []event) error {
 	for k := a.key; ; {
 		keys, _ := keysOf(k, events)
-		sound, unseen, err := r.tx.FindDangling(ctx, k, r.Parts[a.query.Part].ReadsRelations, keys)
+		sound, unseen, err := r.tx.FindDangling(ctx, k, keys)
 		if err != nil || sound == len(keys) {
 			return err
 		}

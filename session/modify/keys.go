@@ -209,7 +209,7 @@ func (r *run) checkLater(k *plan.Reference, e event, asserted *assertions) error
 	if !k.Asserted {
 		return nil
 	}
-	return r.cover(asserted, assertion{constraint: k.Constraint, query: k.Assertion, mayWait: !k.Restricts, key: k}, e)
+	return r.cover(asserted, assertion{constraint: k.Constraint, mayWait: !k.Restricts, key: k}, e)
 }
 
 func (r *run) dangling(k *plan.Reference, e event) error {

@@ -169,6 +169,12 @@ func Catalog(env *builtin.Env, current func() *catalog.Catalog) *catalog.Functio
 	}
 }
 
+// Equip has the functions of env know a catalog and the default settings, which is all that the keys of indexes may depend on.
+func Equip(env *builtin.Env, cat *catalog.Catalog) error {
+	env.Catalog = Catalog(env, func() *catalog.Catalog { return cat })
+	return Settings(env, nil)
+}
+
 // UserPath is search_path with "$user" replaced.
 func UserPath(state *settings.State, user string) []string {
 	path := state.SearchPath

@@ -74,7 +74,6 @@ type Conn struct {
 	walBuffer *walBuffer
 	cutFile   func() error // what EmptyWAL has left to CutFile, or nil
 	temporary temporary
-	pending   *pending             // nil but after PostponeKeys
 	readings  []*Reading           // the queries that have cursors of their own
 	scanning  *longScan            // the scan for which pages are being read ahead, or nil
 	roots     map[uint32]treeNames // as treeAt has found them
@@ -244,7 +243,6 @@ func (c *Conn) Close() error {
 		return nil
 	}
 	var err error
-	c.dropKeys()
 	for _, r := range c.readings {
 		r.closeCursors()
 	}

@@ -7,8 +7,8 @@
 //   - It calls functions that SQLite does not export. linked.go declares all of them.
 //   - It reads SQLite's structs: value cells (value.go), the cells of b-tree pages (cursor.go, fields.go), the parsed
 //     schema (schema.go, foreignkeys.go), and the index of the WAL, on which a workspace rests (overlay.go).
-//   - It writes pages and free lists (pages.go, shrink.go, pack.go, unlink.go, graft.go).
-//   - It changes compiled programs (keywrites.go, schema.go), and builds the hash table of functions (functiontable.go).
+//   - It writes records through cursors (editing.go), and pages and free lists (pages.go, shrink.go, pack.go, unlink.go, graft.go).
+//   - It changes compiled programs (schema.go), and builds the hash table of functions (functiontable.go).
 //
 // The tests of this package are the conformance suite for a new version of either module. docs/hacking.md has the
 // steps of such an upgrade.

@@ -199,7 +199,6 @@ func (o *Overlay) Begin() error {
 // End drops all changes and lets the snapshot go.
 func (o *Overlay) End() error {
 	c := o.conn
-	c.dropKeys()
 	if len(c.schema.altered) > 0 && o.cookie != 0 && c.InTransaction() {
 		return c.schema.undo(o.cookie)
 	}

@@ -25,7 +25,6 @@ type Stmt struct {
 	held     []Held // by its functions, in this execution
 
 	tally    tally
-	keys     keyWrites
 	arena    arena
 	literals []literal // the values of its last parameters (literals.go)
 
@@ -150,9 +149,6 @@ func (s *Stmt) Step() (row bool, err error) {
 	} else {
 		rc = lib.Xsqlite3_step(c.tls, s.p)
 	}
-	if s.diverted() {
-		rc = c.pending.follow(rc)
-	}
 	c.current = outer
 	if rc == lib.SQLITE_ROW {
 		return true, nil
@@ -164,13 +160,8 @@ func (s *Stmt) Step() (row bool, err error) {
 	if rc != lib.SQLITE_DONE {
 		err = c.fail(rc)
 	}
-	if s.diverted() {
-		c.pending.leave(err != nil)
-	}
 	return false, err
 }
-
-func (s *Stmt) diverted() bool { return s.conn.pending != nil && s.conn.pending.writer == s }
 
 // firstStep makes the step in which SQLite prepares a statement anew that was for
 // another schema, and notes what it uses then.
@@ -178,11 +169,7 @@ func (s *Stmt) firstStep() (rc int32) {
 	c := s.conn
 	outer := c.touched
 	c.touched = nil
-	if c.pending != nil {
-		rc = s.editedStep()
-	} else {
-		rc = lib.Xsqlite3_step(c.tls, s.p)
-	}
+	rc = lib.Xsqlite3_step(c.tls, s.p)
 	for _, a := range c.touched { // a statement may be prepared anew any number of times
 		if !slices.Contains(s.accesses, a) {
 			s.accesses = append(s.accesses, a)
@@ -252,9 +239,6 @@ func (s *Stmt) Reset() {
 		return
 	}
 	s.report()
-	if s.diverted() {
-		s.conn.pending.leave(false)
-	}
 	lib.Xsqlite3_reset(s.conn.tls, s.p)
 	s.busy = false
 	s.dropHeld()
@@ -294,9 +278,6 @@ func (s *Stmt) Close() {
 }
 
 func (s *Stmt) finalize() {
-	if s.diverted() {
-		s.conn.pending.leave(false)
-	}
 	lib.Xsqlite3_finalize(s.conn.tls, s.p)
 	s.dropHeld()
 	s.p = 0

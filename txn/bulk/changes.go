@@ -21,7 +21,7 @@ func (s *Sender) BeginChanges(ctx context.Context, b sqlfsm.Build, format raftlo
 	return &Changes{format: format, lister: Lister{PieceBytes: s.PieceBytes, Take: send}}, s.Begin(ctx, b.Begin(sqlfsm.RowsShape), bytes)
 }
 
-// Add adds an OpChangeRow that runs under some settings. A large one becomes several records.
+// Add adds a row change that runs under some settings. A large one becomes several records.
 func (c *Changes) Add(op *raftlog.Operation, settings []raftlog.Setting) error {
 	part, rows := *op, max(op.Sets, 1)
 	width := len(op.Params) / rows
@@ -48,7 +48,7 @@ type Overflow struct {
 	patch   sqlfsm.Patch // the row changes that have followed each other last
 }
 
-// Add takes an OpChangeRow, and returns the operation that runs it. follows tells that the entry has nothing between the last row change
+// Add takes a row change, and returns the operation that runs it. follows tells that the entry has nothing between the last row change
 // and this one. The operation then runs both, and takes the place of the last one.
 func (o *Overflow) Add(ctx context.Context, op *raftlog.Operation, settings []raftlog.Setting, follows bool) (run raftlog.Operation, err error) {
 	o.Frees = op.Change != nil && op.Change.Action == raftlog.Delete && (o.Frees || o.changes == nil) // as long as all are deletions

@@ -20,8 +20,6 @@ type Table struct {
 	Streamed bool
 	// Followed tells that others may wait for rows which have left their places. A table that is replaced does not show what has become of these.
 	Followed bool
-	// Unlike tells that a copy would have other keys than apply computes for one of its indexes.
-	Unlike bool
 }
 
 // Sizes are what a Choice goes by.
@@ -66,7 +64,7 @@ func Choose(s Sizes, patchable func(Choice) func(table uint32) bool) Choice {
 		t := &s.Tables[i]
 		switch tables[t.OID] = t; {
 		case t.work() < long/partsMax:
-		case t.Size.Bytes > copyFactor*t.work() || t.Streamed || t.Unlike || t.Followed:
+		case t.Size.Bytes > copyFactor*t.work() || t.Streamed || t.Followed:
 			c.Patched = append(c.Patched, t.OID)
 		default:
 			c.Whole = append(c.Whole, t.OID)
@@ -77,7 +75,7 @@ func Choose(s Sizes, patchable func(Choice) func(table uint32) bool) Choice {
 	for _, oid := range wanted {
 		if fits(oid) {
 			c.Patched = append(c.Patched, oid)
-		} else if t := tables[oid]; t.work() >= long && !t.Streamed && !t.Unlike {
+		} else if t := tables[oid]; t.work() >= long && !t.Streamed {
 			c.Whole = append(c.Whole, oid)
 		}
 	}

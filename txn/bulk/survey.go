@@ -86,15 +86,7 @@ func (s Survey) Measure(newest *sqlfsm.Reader, cat *catalog.Catalog, table *Tabl
 	}
 	left := 1 - min(float64(w.Deleted)/float64(max(table.Size.Rows+w.Inserted, 1)), 1)
 	table.Size.Bytes = int64(left * float64(table.Size.Bytes+w.Inserted*(w.Stored/max(w.Rows(), 1)+KeyBytes*int64(len(r.Indexes)))))
-	definitions, err := s.definitions(newest, r)
-	table.Unlike = slices.ContainsFunc(r.Indexes, func(index *catalog.Index) bool { // An earlier release may have defined it.
-		if !descriptor.Evaluates(index) {
-			return false
-		}
-		today, _ := plan.IndexSQL(cat, r, index)
-		return today != definitions[index.Physical]
-	})
-	return err
+	return nil
 }
 
 // definitions returns those that the trees of a table have in the log after the DDL of the transaction.

@@ -82,7 +82,7 @@ func (e *encoder) wants(k kind) bool {
 	if k.change != nil {
 		return e.wanted(k.change.Relation)
 	}
-	return !slices.ContainsFunc(k.reads, func(table uint32) bool { return !e.wanted(table) })
+	return k.assertion == nil
 }
 
 func (e *encoder) note(k *kind, note []byte) error {
@@ -118,12 +118,14 @@ func (e *encoder) row(k *kind, v *writebuffer.Version) error {
 	return e.addFields(v, k.fields)
 }
 
-// keyOf returns what the log knows a row by. For a row that apply numbers, that is NULL at first and then its distance from the last one.
+// keyOf returns what the log knows a row by. For a row that apply numbers, that is its place among the new rows. In format 7 it is NULL at first,
+// and then its distance from the last row.
 func (e *encoder) keyOf(k *kind, v *writebuffer.Version) (key types.Value, automatic bool) {
-	if !k.numbers || !e.set.provisional[k.rows].has(v.RowID) {
+	if !k.numbers {
 		return types.IntValue(v.RowID), false
-	} else if lasting := e.lasting[k.rows]; lasting != nil {
-		return types.IntValue(lasting(v.RowID)), false
+	}
+	if rowid, numbered := e.logged(k.rows, v.RowID); !numbered || e.set.writesTrees() {
+		return types.IntValue(rowid), numbered
 	}
 	n := e.numberings[k.rows]
 	if n == nil {
@@ -140,14 +142,33 @@ func (e *encoder) keyOf(k *kind, v *writebuffer.Version) (key types.Value, autom
 	return key, true
 }
 
+// logged returns the rowid that format 8 has for a row of a table which numbers its rows (raftlog.RowChange.Numbered).
+func (e *encoder) logged(rows *writebuffer.Table, rowid int64) (_ int64, numbered bool) {
+	p := e.set.provisional[rows]
+	if !p.has(rowid) {
+		return rowid, false
+	} else if lasting := e.lasting[rows]; lasting != nil {
+		return lasting(rowid), false
+	}
+	return rowid - p.first + 1, true
+}
+
+func (s *Set) writesTrees() bool { return s.Format.Has(raftlog.TreeWrites) }
+
 func (e *encoder) operationOf(k *kind, automatic bool) raftlog.Operation {
 	change := *k.change
+	if e.set.writesTrees() {
+		if change.Numbered = automatic; k.numbers && change.Action == raftlog.Insert {
+			change.New = append([]string{catalog.RowIDColumn}, change.New...)
+		}
+		return e.set.Session.Operations.Write(change)
+	}
 	if change.Action != raftlog.Insert {
 		change.FromLast = automatic
 	} else if k.numbers && (!automatic || len(change.New) == 0) { // SQL cannot insert no column, and numbers a NULL.
 		change.New = append([]string{catalog.RowIDColumn}, change.New...)
 	}
-	return e.set.Session.operations.Operation(change)
+	return e.set.Session.Operations.Operation(change)
 }
 
 // addFields ends a set of the open operation with some fields of a version.
@@ -198,6 +219,13 @@ func (e *encoder) rewritten(st *Statement, op raftlog.Operation) error {
 	if !e.wanted(r.Table.Relation.OID) {
 		return nil
 	}
+	if e.set.writesTrees() {
+		change := raftlog.RowChange{Relation: r.Table.Relation.OID, Tree: op.Table, New: r.Table.Names}
+		if r.Table.RowID == descriptor.None {
+			change.New = append([]string{catalog.RowIDColumn}, change.New...)
+		}
+		op = e.set.Session.Operations.Write(change)
+	}
 	e.op, e.kind = op, &kind{settings: st.Settings}
 	fields := r.Rows.Fields(r.Table.Names)
 	err := r.Rows.Scan(0, st.at, func(v *writebuffer.Version) error {
@@ -212,10 +240,10 @@ func (e *encoder) rewritten(st *Statement, op raftlog.Operation) error {
 	return e.flush()
 }
 
-// RowChanges gives take those of some tables in order, with the settings that they were made under.
+// RowChanges gives take those of some tables in order, with the settings that they were made under. The keys of AddKeys follow, with nil.
 func (s *Set) RowChanges(tables []uint32, take func(*raftlog.Operation, *settings.State) error) error {
 	return s.newEncoder(func(table uint32) bool { return slices.Contains(tables, table) }, func(op raftlog.Operation, k *kind) error {
-		if k.change == nil {
+		if !op.ChangesRows() {
 			return nil
 		}
 		return take(&op, k.settings)

@@ -16,6 +16,7 @@ import (
 // (sqlfsm.Replacement, sqlfsm.Patch).
 type Replaced struct {
 	Tables           []uint32
+	Whole            []uint32            // those of them that have no patch
 	Opening, Closing []raftlog.Operation // before and after all changes
 	Patch            []raftlog.Operation
 	PatchPlace       int                 // how many Statements come before it
@@ -51,13 +52,13 @@ func (s *Set) Shared() int { return s.numbered }
 // Operations are those of the entry.
 func (s *Set) Operations(p Packing) ([]raftlog.Operation, error) {
 	if len(s.Statements) == 1 && s.Rows == nil && len(s.Expected)+len(s.notified) == 0 {
-		return s.Statements[0].operations(), nil
+		return s.Statements[0].operations(s.Format), nil
 	}
 	w, replaced := s.newPacker(p), cmp.Or(s.Replaced, &Replaced{})
 	rows := s.newEncoder(func(table uint32) bool { return !slices.Contains(replaced.Tables, table) }, w.put)
 	statements := make([][]raftlog.Operation, len(s.Statements))
 	for i, st := range s.Statements {
-		statements[i] = st.operations()
+		statements[i] = st.operations(s.Format)
 		for n := range statements[i] {
 			w.Room -= statements[i][n].SizeMax()
 		}
@@ -96,7 +97,7 @@ func (s *Set) BeforePatch(p Packing) ([]raftlog.Operation, error) {
 	w.share(s.Replaced.Opening...)
 	noRows := s.newEncoder(func(uint32) bool { return false }, w.put)
 	for _, st := range s.Statements[:s.Replaced.PatchPlace] {
-		if err := w.statement(st, st.operations(), noRows); err != nil {
+		if err := w.statement(st, st.operations(s.Format), noRows); err != nil {
 			return nil, err
 		}
 	}
@@ -167,10 +168,12 @@ func (w *packer) switchKeys(off bool) {
 
 // put gives an operation of some kind its place.
 func (w *packer) put(op raftlog.Operation, k *kind) error {
-	w.switchSettings(k.settings, false)
+	if op.SQL != "" {
+		w.switchSettings(k.settings, false)
+	}
 	op.Statement = w.shared
 	size := op.SizeMax()
-	if op.Kind == raftlog.OpChangeRow {
+	if op.ChangesRows() {
 		if w.switchKeys(k.keysOff); size > w.Room {
 			return w.overflow(&op)
 		}
@@ -201,11 +204,11 @@ func (w *packer) share(operations ...raftlog.Operation) {
 	}
 }
 
-// add appends an operation, or joins it to the last change of its table that has the same text: only
+// add appends an operation, or joins it to the last change of its table that does the same: only
 // the order within a table matters.
 func (w *packer) add(op raftlog.Operation) {
 	switch at, ok := w.last[op.Table]; {
-	case op.Kind != raftlog.OpChangeRow:
+	case !op.ChangesRows():
 		clear(w.last)
 	case ok && op.Continues(&w.operations[at]) && (!w.InOrder || at == len(w.operations)-1):
 		w.operations[at].Params = append(w.operations[at].Params, op.Params...)
@@ -229,3 +232,6 @@ func AllowSteps(e *raftlog.Entry) {
 		}
 	}
 }
+
+// Has tells whether a table has gone ahead. It takes nil.
+func (r *Replaced) Has(table uint32) bool { return r != nil && slices.Contains(r.Tables, table) }

@@ -87,7 +87,7 @@ func (s *Set) Lasting(rows *writebuffer.Table, last int64) func(rowid int64) int
 	}
 }
 
-// numbering follows how apply numbers the new rows of a table: each gets one more than the greatest rowid of that moment. A later change
+// numbering follows how format 7 numbers the new rows of a table: each gets one more than the greatest rowid of that moment. A later change
 // finds such a row by its distance from the last one (raftlog.RowChange.FromLast). The numbers here count from 1.
 type numbering struct {
 	last int64

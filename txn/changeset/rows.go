@@ -16,6 +16,7 @@ import (
 
 // kind is what the log has to know of some records of the buffer.
 type kind struct {
+	// settings is nil for a note.
 	settings *settings.State
 	keysOff  bool
 	// change is nil for a note. It has no column for a rowid that is no field.
@@ -27,22 +28,24 @@ type kind struct {
 	numbers bool
 	// plan is that of the last write.
 	plan *plans.Plan
-	// reads are the tables of a note that is a query.
-	reads []uint32
+	// assertion is set for a note that is a key of a constraint over tables. Any other note is an operation.
+	assertion *Assertion
+	tables    []uint32
 }
 
 // kindKey tells kinds apart.
 type kindKey struct {
-	change   *raftlog.RowChange
-	rows     *writebuffer.Table
-	numbers  bool
-	keysOff  bool
-	text     string
-	settings string
+	change    *raftlog.RowChange
+	rows      *writebuffer.Table
+	numbers   bool
+	keysOff   bool
+	assertion Assertion
+	settings  string
 }
 
 func (s *Set) tagOf(key kindKey, k kind) writebuffer.Tag {
-	for _, setting := range k.settings.Replayed {
+	for i := 0; k.settings != nil && i < len(k.settings.Replayed); i++ {
+		setting := k.settings.Replayed[i]
 		key.settings += setting.Name + "\x00" + setting.Value + "\x00"
 	}
 	if s.tags == nil {
@@ -230,7 +233,7 @@ func (w *writer) describe(change raftlog.RowChange) writebuffer.Change {
 		return writebuffer.Change{Fields: w.rows.Fields(change.New)}
 	}
 	change.Relation = w.Table.Relation.OID
-	key := kindKey{change: w.set.Session.operations.Operation(change).Change, rows: w.rows, numbers: w.Table.RowID == descriptor.None, keysOff: w.Plan.KeysOff}
+	key := kindKey{change: w.set.Session.Operations.Operation(change).Change, rows: w.rows, numbers: w.Table.RowID == descriptor.None, keysOff: w.Plan.KeysOff}
 	tag := w.set.tagOf(key, kind{settings: w.Settings, keysOff: key.keysOff, change: key.change, rows: w.rows, numbers: key.numbers})
 	k := &w.set.kinds[tag-1]
 	if k.plan = w.Plan; k.fields == nil {

@@ -25,6 +25,8 @@ type Set struct {
 	Wrote, Made map[uint32]bool
 	// Unlisted are the locks that COMMIT takes in the place of those of very many keys.
 	Unlisted []locks.Item
+	// Format is the one that COMMIT makes the operations for.
+	Format raftlog.Version
 	// GuessesRowIDs gives new rows the rowids that follow the stored ones. If others take these first, the entry is refused.
 	GuessesRowIDs bool
 	// Replaced is nil unless COMMIT has sent tables ahead.
@@ -48,7 +50,7 @@ type Session struct {
 	NewBuffer func(local bool) *writebuffer.Buffer
 	// Local has the rows of local temporary tables. It is nil while there are none.
 	Local      *writebuffer.Buffer
-	operations raftlog.RowChanges
+	Operations raftlog.RowChanges
 }
 
 // counters are the numbers that a rollback takes back.
@@ -160,11 +162,11 @@ func (s *Set) MayWrite(relations ...uint32) {
 	}
 }
 
-func with(set map[uint32]bool, oid uint32) map[uint32]bool {
+func with[K comparable](set map[K]bool, member K) map[K]bool {
 	if set == nil {
-		set = map[uint32]bool{}
+		set = map[K]bool{}
 	}
-	set[oid] = true
+	set[member] = true
 	return set
 }
 
@@ -186,28 +188,17 @@ func (s *Set) Notify(channel, payload string) (bytes int64) {
 	return s.notifiedBytes
 }
 
-// Assert has the log run the query of a constraint at this place among the rows. It must find nothing in the tables of its plan.
-func (s *Set) Assert(p *plans.Plan, under *settings.State, params []types.Value, sets int) error {
-	if p.NamesLocal {
-		return nil
-	}
-	s.Use(p, p.ReadsRelations)
-	op := p.Validated(p.SQL, params)
-	op.Sets, op.StepsMax, op.Expect = sets, 0, raftlog.NewDigester().Sum(nil, 1, 0)
-	return s.note(kindKey{text: p.SQL}, kind{reads: p.ReadsRelations, settings: under}, &op)
-}
-
 // Emit adds a message for logical decoding, at this place among the rows.
-func (s *Set) Emit(under *settings.State, prefix string, content []byte) error {
+func (s *Set) Emit(prefix string, content []byte) error {
 	s.messages++
-	return s.note(kindKey{}, kind{settings: under}, new(sqlfsm.Message(prefix, content)))
+	return s.note(new(sqlfsm.Message(prefix, content)))
 }
 
 // Emits tells whether there is such a message.
 func (s *Set) Emits() bool { return s.messages > 0 }
 
-func (s *Set) note(key kindKey, k kind, op *raftlog.Operation) error {
-	return s.Buffer(nil).Note(s.tagOf(key, k), raftlog.AppendOperation(nil, op))
+func (s *Set) note(op *raftlog.Operation) error {
+	return s.Buffer(nil).Note(s.tagOf(kindKey{}, kind{}), raftlog.AppendOperation(nil, op))
 }
 
 // Writes tells whether anything but local relations has changed. A transaction that only read saw one state, and has nothing to validate.

@@ -53,6 +53,8 @@ type Built struct {
 	// Rows are the changes of that table, and Last is its greatest stored rowid. The keys have the rowids that Set.Lasting gives for these.
 	Rows *writebuffer.Table
 	Last int64
+	// At has the changes whose keys the build has.
+	At writebuffer.View
 }
 
 // Schema is the schema as the transaction has changed it. Both catalogs are nil before its first DDL, and have no local relations.
@@ -164,14 +166,20 @@ func (s *Set) Conditions() (conditions []raftlog.Condition) {
 
 // Definition returns the last one that a statement has given a tree, or "".
 func (s *Set) Definition(tree string) string {
+	definition, _ := s.lastDefinition(tree)
+	return definition
+}
+
+// lastDefinition also returns the build that has the keys for that definition, or nil.
+func (s *Set) lastDefinition(tree string) (string, *Built) {
 	for _, st := range slices.Backward(s.Statements) {
 		for _, op := range slices.Backward(st.Plan.Ops) {
 			if op.Defines == tree {
-				return op.SQL
+				return op.SQL, st.builtAhead(op.SQL)
 			}
 		}
 	}
-	return ""
+	return "", nil
 }
 
 func (st *Statement) builtAhead(definition string) *Built {
@@ -182,7 +190,7 @@ func (st *Statement) builtAhead(definition string) *Built {
 }
 
 // operations are those of its plan, with what the client's node has done for them. Those that store rewritten rows have none yet.
-func (st *Statement) operations() []raftlog.Operation {
+func (st *Statement) operations(format raftlog.Version) []raftlog.Operation {
 	operations := plans.AppendOperations(nil, st.Plan.Statement, st.Params, st.Number)
 	for i := range operations {
 		if op := &operations[i]; op.Kind == raftlog.OpFillColumn {
@@ -191,7 +199,7 @@ func (st *Statement) operations() []raftlog.Operation {
 	}
 	for _, b := range st.Built {
 		op := &operations[slices.IndexFunc(operations, func(op raftlog.Operation) bool { return op.SQL == b.Definition && op.Builds != "" })]
-		*op = b.Build.Adopt(*op, b.Tracked)
+		*op = b.Build.Adopt(format, *op, b.Tracked)
 	}
 	return operations
 }

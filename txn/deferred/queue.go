@@ -16,12 +16,13 @@ import (
 	"polyreme/sqlfsm/spill"
 )
 
-// Duty is what is to be done for each of many events: a trigger is fired, the query of a constraint runs, or a foreign key is checked.
+// Duty is what is to be done for each of many events: a trigger is fired, or a constraint is checked.
 type Duty struct {
 	Constraint *catalog.Constraint
 	Of         *plan.RowChange
 	Trigger    *plan.RowTrigger
-	Query      *plan.Formula
+	Exclusion  *plan.Exclusion
+	Asserted   *plan.Reference // a foreign key that apply does not know
 	Key        *plan.Reference
 	Role       uint32 // the trigger runs as this role; 0 for the role of that moment
 }

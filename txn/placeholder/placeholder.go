@@ -15,6 +15,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 	"polyreme/txn/resultset"
 )
 
@@ -55,9 +56,35 @@ const (
 	inserting
 )
 
-// Encode returns the operations of the entry with draws in the place of the placeholders. Several values are all drawn before the first
-// row, so that they are known even if a row is refused.
-func (s *Set) Encode(operations []raftlog.Operation) []raftlog.Operation {
+// Encode gives an entry draws in the place of the placeholders. All values are drawn before the first row, so that they are known even if
+// a row is refused.
+func (s *Set) Encode(e *raftlog.Entry, changes *raftlog.RowChanges) {
+	if !e.Format.Has(raftlog.TreeWrites) {
+		e.Operations = s.inFormat7(e.Operations)
+		return
+	}
+	for i := range e.Operations {
+		op := &e.Operations[i]
+		if op.Statement = inserting; op.Kind != raftlog.OpWrite || op.Change.Keys && !s.serial.IsRowID {
+			continue
+		}
+		change := *op.Change
+		change.Drawn = 1 + max(slices.Index(change.New, s.serial.Column.Physical), 0) // A key has the rowid first.
+		s.toOffsets(op, change.Drawn-1)
+		op.Change = changes.Write(change).Change
+	}
+	e.Operations = slices.Insert(e.Operations, 0, sqlfsm.Draw(s.Sequence(), s.count))
+}
+
+// toOffsets replaces the placeholders in one parameter of each row.
+func (s *Set) toOffsets(op *raftlog.Operation, parameter int) {
+	for n := parameter; n < len(op.Params); n += len(op.Params) / op.Sets {
+		op.Params[n] = types.IntValue(s.offset(op.Params[n].Int64()))
+	}
+}
+
+// inFormat7 is Encode by SQL.
+func (s *Set) inFormat7(operations []raftlog.Operation) []raftlog.Operation {
 	oid := strconv.FormatUint(uint64(s.Sequence()), 10)
 	last := "nextval_oid(" + oid + ")"
 	if s.count > 1 {
@@ -69,9 +96,7 @@ func (s *Set) Encode(operations []raftlog.Operation) []raftlog.Operation {
 			continue
 		}
 		column := slices.Index(op.Change.New, s.serial.Column.Physical)
-		for n := column; n < len(op.Params); n += len(op.Change.New) {
-			op.Params[n] = types.IntValue(s.offset(op.Params[n].Int64()))
-		}
+		s.toOffsets(&op, column)
 		operations[i] = raftlog.Operation{
 			Kind: raftlog.OpExec, Statement: inserting, SQL: op.Change.InsertAdding(column, last), Verb: op.Verb, Params: op.Params, Sets: op.Sets,
 		}

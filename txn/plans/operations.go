@@ -13,7 +13,7 @@ var steps = [...]raftlog.OpKind{
 	emit.RunSQL: raftlog.OpExec, emit.CheckNoKeys: raftlog.OpUncheck, emit.CheckKeys: raftlog.OpCheck,
 	emit.DefineTable: raftlog.OpDefineTable, emit.DropTables: raftlog.OpDropTables, emit.MakeUniqueIndex: raftlog.OpUniqueIndex,
 	emit.StoreRows: raftlog.OpChangeRow, emit.DropColumns: raftlog.OpDropColumns, emit.FillColumn: raftlog.OpFillColumn,
-	emit.ClearTables: raftlog.OpClearTables, emit.DropIndex: raftlog.OpDropIndex,
+	emit.ClearTables: raftlog.OpClearTables, emit.DropIndex: raftlog.OpDropIndex, emit.AddIndex: raftlog.OpAddIndex,
 }
 
 // AppendOperations appends the operations of DDL or TRUNCATE, as the log has them. given are the
@@ -32,8 +32,11 @@ func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types
 		}
 		dst = append(dst, raftlog.Operation{
 			Kind: steps[op.Step], Statement: number, SQL: op.SQL, Verb: op.Verb, Params: params, Sets: op.Sets, Table: op.Table,
-			Counts: op.Counts, Sequences: sequences, Defers: defers, Builds: op.Builds,
+			Sequences: sequences, Defers: defers, Builds: op.Builds,
 		})
+		if op.Bare {
+			dst[len(dst)-1].Needs = raftlog.TreeWrites
+		}
 		if st.Kind == plan.Write {
 			dst[len(dst)-1].StepsMax = stepsFor(op.SQL)
 		}

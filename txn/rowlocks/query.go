@@ -69,52 +69,52 @@ const (
 	WithVersion Compared = true
 )
 
-// Checks returns the queries by which the log finds that locked rows are not what they were, and their tables.
-func Checks(p *plans.Plan, cat *catalog.Catalog, items []locks.Item, what Compared) (checks []raftlog.Operation, tables []uint32) {
+// Checks returns the operations by which the log finds that locked rows are not what they were, and their tables.
+func Checks(format raftlog.Version, p *plans.Plan, cat *catalog.Catalog, items []locks.Item, what Compared) (checks []raftlog.Operation, tables []uint32) {
 	items = slices.DeleteFunc(slices.Clone(items), func(it locks.Item) bool { return cat.RelationByOID(it.Key.Relation) == nil })
 	group := func(a, b locks.Item) int {
 		return cmp.Or(cmp.Compare(a.Key.Relation, b.Key.Relation), cmp.Compare(min(a.Mode, locks.ForShare), min(b.Mode, locks.ForShare)))
 	}
 	slices.SortFunc(items, func(a, b locks.Item) int { return cmp.Or(group(a, b), cmp.Compare(a.Key.Row, b.Key.Row)) })
 	items = slices.Compact(items)
+	var all []raftlog.Ranges
 	for i, it := range items {
 		if i == 0 || group(items[i-1], it) != 0 {
 			table := cat.RelationByOID(it.Key.Relation)
-			sql := rowText(table, what)
-			if it.Mode == locks.ForKeyShare {
-				sql = keyText(table, what)
-			}
-			checks, tables = append(checks, p.Validated(sql, nil)), append(tables, it.Key.Relation)
+			all, tables = append(all, raftlog.Ranges{Tree: table.Physical, Fields: compared(table, it.Mode, what)}), append(tables, table.OID)
 		}
-		check := &checks[len(checks)-1]
-		check.Params, check.Sets = append(check.Params, types.IntValue(it.Key.Row)), check.Sets+1
+		last, rowid := &all[len(all)-1], []types.Value{types.IntValue(it.Key.Row)}
+		last.List = append(last.List, raftlog.Range{From: rowid, To: rowid})
+	}
+	for _, rows := range all {
+		if format.Has(raftlog.TreeWrites) {
+			checks = append(checks, rows.Operation(raftlog.OpExpect))
+		} else {
+			checks = append(checks, checkInFormat7(p, rows))
+		}
 	}
 	return checks, tables
 }
 
-// rowText is the query for the columns of a row, and then its version or NULL.
-func rowText(r *catalog.Relation, what Compared) string {
-	var columns []string
-	for _, c := range r.LiveColumns() {
-		columns = append(columns, c.Physical)
-	}
-	version := "NULL"
-	if r.Versioned && what == WithVersion {
-		version = catalog.VersionColumn
-	}
-	return "SELECT " + strings.Join(append(columns, version), ", ") + " FROM " + r.Physical + " WHERE rowid = ?1"
-}
-
-// keyText is the query for a row that is locked FOR KEY SHARE.
-func keyText(r *catalog.Relation, what Compared) string {
-	columns := []string{"1"}
-	if what == ValuesOnly {
-		table := descriptor.NewTable(r)
-		for i, field := range table.Fields {
-			if field.Key {
-				columns = append(columns, table.Names[i])
-			}
+// compared returns the fields of a row that have to stay the same under a lock.
+func compared(r *catalog.Relation, mode locks.Mode, what Compared) (fields []string) {
+	table := descriptor.NewTable(r)
+	for _, field := range table.Fields[:table.Columns] {
+		if mode != locks.ForKeyShare || field.Key && what == ValuesOnly {
+			fields = append(fields, field.Name)
 		}
 	}
-	return "SELECT " + strings.Join(columns, ", ") + " FROM " + r.Physical + " WHERE rowid = ?1"
+	if mode != locks.ForKeyShare && r.Versioned && what == WithVersion {
+		fields = append(fields, catalog.VersionColumn)
+	}
+	return fields
+}
+
+// checkInFormat7 returns a query for some single rows.
+func checkInFormat7(p *plans.Plan, rows raftlog.Ranges) raftlog.Operation {
+	check := p.Validated("SELECT "+strings.Join(append(rows.Fields, "1"), ", ")+" FROM "+rows.Tree+" WHERE rowid = ?1", nil)
+	for _, row := range rows.List {
+		check.Params, check.Sets = append(check.Params, row.From[0]), check.Sets+1
+	}
+	return check
 }

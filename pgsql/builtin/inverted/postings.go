@@ -15,6 +15,9 @@ import (
 // BlockBits says how many rowids make a block: those that differ in no higher bit.
 const BlockBits = 12
 
+// Unfilled is the one byte of a term that an index has while it is being filled. Its block is the first rowid that the index may lack.
+const Unfilled = 0
+
 const blockRows = 1 << BlockBits
 
 // Bitmap is a set of rows of one block. As a posting it is stored as it is, or, where that is

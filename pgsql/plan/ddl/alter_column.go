@@ -424,7 +424,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 		}
 		t.fail(-1, pgerr.New(pgerr.DatatypeMismatch, "%s cannot be cast automatically to type %s", what, t.names.TypeText(oid)).WithHint("%s", hint))
 	}
-	value := t.bareSQL(s.Items[0].Entry, y, emit.InColumn)
+	value, _ := emit.Bare(&t.names.Common, s.Items[0].Entry, y, emit.InColumn)
 	t.values[c.Num] = rowValue{s.Items[0].Entry, y}
 	keeps := value == c.Physical || t.keepsValues(y, c.Num)
 	if !t.keepsValues(y, c.Num) || types.ByOID(oid).Len != types.ByOID(c.Type).Len {

@@ -387,7 +387,7 @@ func (t *alteration) build(i *catalog.Index) {
 	if i.Primary && t.r.RowID != t.old.RowID && i.Physical == "" {
 		t.again = true
 	} else if old := t.old.IndexByOID(i.OID); i.Physical != "" && (old == nil || old.Unbuilt) && !i.Computed { // that has the table rebuilt
-		t.native = append(t.native, t.indexOps(t.r, i)...)
+		t.native = append(t.native, t.indexOp(t.r, i))
 	}
 }
 

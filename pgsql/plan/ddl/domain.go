@@ -124,9 +124,6 @@ func (d *Planner) addDomainCheck(t *catalog.Type, def *ast.Constraint) *catalog.
 	x := d.analyzer.CoerceBool(d.analyzer.ExprIn(d.analyzer.DomainScope(of, "c1"), def.Expr, analyze.InCheck), "CHECK")
 	k := &catalog.Constraint{OID: d.Edit.NewOID(), Name: name, Kind: catalog.Check, Expr: d.deparse(x), Validated: !def.NotValid}
 	t.Checks = append(slices.Clone(t.Checks), k)
-	if !OnClient(d.analyzer, of.Value("c1"), k.Expr) {
-		d.physicalCondition(of.Value("c1"), k.Expr) // refuses what no table can have
-	}
 	return k
 }
 

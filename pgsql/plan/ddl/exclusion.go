@@ -90,19 +90,6 @@ func (r ExclusionRow) Given(from *NewRow) ExclusionRow {
 	return given
 }
 
-// Pair is the query that has a row where a row with the key of a new one conflicts with another.
-func (c Exclusion) Pair(of *NewRow) *tree.Query {
-	q, rows := c.query(2)
-	first, second := rows[0], rows[1]
-	known := first.Given(of)
-	q.Where = tree.Compare(tree.Presence(first.entry, -1), "=", c.anyLike(known))
-	q.Where = tree.Both(q.Where, c.Conflict(second, known))
-	q.Where = tree.Both(q.Where, c.neighbours(second, known))
-	q.Where = tree.Both(q.Where, tree.Compare(tree.Presence(first.entry, -1), "<>", tree.Presence(second.entry, -1)))
-	q.Targets = []tree.Target{{X: tree.NewInt(1, types.Int4OID)}}
-	return q
-}
-
 // Key is the query for the key of a new row. It has no row where the index leaves that one out.
 func (c Exclusion) Key(of *NewRow) *tree.Query {
 	_, rows := c.query(1)
@@ -131,16 +118,6 @@ func selecting(list []tree.Expr, where tree.Expr) *tree.Query {
 		q.Targets = append(q.Targets, tree.Target{X: x})
 	}
 	return q
-}
-
-// anyLike is the rowid of a row that has the key of another. One stands for all such.
-func (c Exclusion) anyLike(other ExclusionRow) tree.Expr {
-	q, rows := c.query(1)
-	q.Where, q.Targets = rows[0].indexed, []tree.Target{{X: tree.Presence(rows[0].entry, -1)}}
-	for i, key := range rows[0].keys {
-		q.Where = tree.Both(q.Where, c.same(i, key, other.keys[i]))
-	}
-	return &tree.SubLink{Base: tree.Typed(types.Int8OID, -1, -1), Kind: ast.ExprSubLink, Query: q}
 }
 
 // query begins one for at most one result, over n rows of the table.

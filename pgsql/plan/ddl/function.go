@@ -119,7 +119,7 @@ func (d *Planner) redefineUsers(f *catalog.Function) {
 						d.fail(-1, pgerr.Unsupported("this change of function %s is not supported while index \"%s\" has its body in it", f.Name, i.Name).
 							WithHint("Drop the index first, and create it again afterwards."))
 					}
-					d.ops = slices.Concat(d.ops, d.dropIndexOps(i), d.indexOps(changed, i))
+					d.buildAgain(changed, i)
 				})
 			}
 		}

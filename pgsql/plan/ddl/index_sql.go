@@ -2,15 +2,17 @@ package ddl
 
 import (
 	"cmp"
-	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 )
 
-// indexSQL returns the statement that creates the physical index, with a condition if that
-// is not "".
-func (d *Planner) indexSQL(r *catalog.Relation, i *catalog.Index, where string) string {
+// indexSQL returns the definition of a b-tree. It has no expressions: NULL stands for a key that is no copy of a field, and 0 for a predicate. Only
+// IS NOT NULL of a column is spelt out, because such an index serves apply for a foreign key.
+func (d *Planner) indexSQL(r *catalog.Relation, i *catalog.Index) string {
 	b := append(make([]byte, 0, 128), "CREATE "...)
 	if i.Immediate() {
 		b = append(b, "UNIQUE "...)
@@ -27,48 +29,68 @@ func (d *Planner) indexSQL(r *catalog.Relation, i *catalog.Index, where string) 
 		}
 	}
 	b = append(b, ')')
-	if where != "" {
-		b = append(b, " WHERE "+where...)
+	if i.Where == "" {
+		return string(b)
 	}
-	return string(b)
+	for _, c := range r.LiveColumns() {
+		if descriptor.SaysNotNull(i.Where, c) {
+			return string(b) + " WHERE " + c.Physical + " IS NOT NULL"
+		}
+	}
+	return string(b) + " WHERE 0"
 }
 
 // indexKeySQL is one key.
 func (d *Planner) indexKeySQL(r *catalog.Relation, i *catalog.Index, at int) string {
-	key := i.Columns[at]
-	sql, collation := "", d.names.Catalog.KeyOrder(key).Collation(key.Type)
-	exact := d.names.Catalog.ExactCollation(i, at)
-	if c := r.ColumnByNum(key.Num); key.Num != 0 {
-		if sql = c.Physical; collation != d.order(c).Collation(c.Type) {
-			collation = cmp.Or(collation, "BINARY")
-		} else if !i.NullsNotDistinct && exact == "" {
-			return sql
-		}
-	} else if i.Computed {
+	cat, key := d.names.Catalog, i.Columns[at]
+	sql, usual := "NULL", ""
+	switch c := r.ColumnByNum(key.Num); {
+	case !descriptor.IsCopy(cat, i, at):
+	case key.Num == 0:
 		sql = i.HiddenKey(at)
-	} else {
-		sql = d.physicalExpr(r, key.Expr, placeIn(i, emit.InKey))
+	default:
+		sql, usual = c.Physical, d.order(c).Collation(c.Type)
 	}
-	sql = emit.IndexKey(d.names.Catalog, i, at, sql)
-	if collation = cmp.Or(exact, collation); collation != "" {
-		sql += " COLLATE " + collation
+	if collation := cmp.Or(cat.ExactCollation(i, at), cat.KeyOrder(key).Collation(key.Type)); collation != usual {
+		sql += " COLLATE " + cmp.Or(collation, "BINARY")
 	}
 	return sql
 }
 
-// placeIn returns the place of a key or of the predicate in an index.
-func placeIn(i *catalog.Index, usual emit.Place) emit.Place {
-	if i.Immediate() && !i.StopsEarly {
-		return emit.InPlainIndex
+// checkNearest refuses an index whose class of distances cannot have its column or its options.
+func (d *Planner) checkNearest(i *catalog.Index) {
+	class, key := i.NearestClass(), i.Columns[0]
+	if class == nil {
+		return
 	}
-	return usual
+	if of := catalog.OpClassByOID(key.OpClass); key.Type != of.Input {
+		d.failf(-1, pgerr.DatatypeMismatch, "operator class \"%s\" does not accept data type %s", of.Name, d.names.TypeText(key.Type))
+	}
+	d.names.Check(-1, class.Check(key.Typmod, i.Options))
 }
 
-// needsEarlyStop tells whether a unique index has something that its plain text does not get right, such as an AND or an OR that might fail.
-func (d *Planner) needsEarlyStop(r *catalog.Relation, i *catalog.Index) bool {
-	differs := func(text string, usual emit.Place) bool {
-		return text != "" && d.physicalExpr(r, text, usual) != d.physicalExpr(r, text, emit.InPlainIndex)
+// dropIndexOps drops what SQLite has of an index.
+func (d *Planner) dropIndexOps(i *catalog.Index) []emit.Op {
+	ops := d.dropEntriesOps(i)
+	for _, h := range i.HiddenColumns() {
+		ops = append(ops, dropColumnOp(catalog.TablePhysical(i.Table), h.Physical))
 	}
-	return i.Unique && !i.Computed &&
-		(differs(i.Where, emit.InCondition) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return differs(key.Expr, emit.InKey) }))
+	return ops
+}
+
+func (d *Planner) dropEntriesOps(i *catalog.Index) []emit.Op {
+	switch {
+	case i.Physical == "":
+		return nil
+	case !i.Inverted:
+		return []emit.Op{{Step: emit.DropIndex, Params: textValues(i.Physical)}}
+	}
+	drop := "DROP TRIGGER IF EXISTS " + i.Physical // Up to format 7, triggers kept the postings.
+	return []emit.Op{{SQL: drop + "i"}, {SQL: drop + "u"}, {SQL: drop + "d"}, {Step: emit.DropTables, Params: []types.Value{types.TextValue(i.Physical)}}}
+}
+
+// buildAgain gives an index all its entries anew.
+func (d *Planner) buildAgain(r *catalog.Relation, i *catalog.Index) {
+	d.ops = append(d.ops, d.dropEntriesOps(i)...)
+	d.add(d.indexOp(r, i))
 }

@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -44,7 +43,6 @@ func (d *Planner) partitionKey(r *catalog.Relation, s *ast.PartitionSpec) *catal
 			key.Num = v.Entry.Columns[v.Col].Num
 		} else {
 			key.Expr = d.deparse(x)
-			d.physicalExpr(r, key.Expr, emit.InKey) // the partitions have it in a constraint
 		}
 		k.Columns, exprs = append(k.Columns, key), append(exprs, x)
 	}
@@ -151,4 +149,15 @@ func (d *Planner) partitionKeyOf(r *catalog.Relation) (key []tree.Expr) {
 // inPartitionKey tells whether a table is partitioned by a column.
 func (d *Planner) inPartitionKey(r *catalog.Relation, c *catalog.Column) bool {
 	return r.Key != nil && slices.ContainsFunc(d.partitionKeyOf(r), func(x tree.Expr) bool { return slices.Contains(usedColumns(r, x), c.Num) })
+}
+
+// refuseCalls raises 0A000 where an expression calls a function that the session would have to run.
+func (d *Planner) refuseCalls(x tree.Expr) {
+	tree.Walk(x, func(y tree.Expr) bool {
+		if f, ok := y.(*tree.Call); ok && f.Fn.Called() && f.Body == nil {
+			d.fail(-1, pgerr.Unsupported("function %s is not supported in a partition key", f.Fn.Name).
+				WithHint("A function in SQL whose body is one SELECT without tables can be used there."))
+		}
+		return true
+	})
 }

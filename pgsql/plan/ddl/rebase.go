@@ -1,15 +1,16 @@
 package ddl
 
 import (
-	"reflect"
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
 
@@ -17,7 +18,7 @@ import (
 //
 // DDL is planned once. When others change the schema before its transaction ends, its edit is laid over their catalog (catalog.Edit.Rebase), and
 // its operations on tables stay as they are. Two things are derived from other objects, and so have to follow both sides: the texts of
-// views have the names of schemas, and SQLite's definitions have the bodies of functions and the checks of domains.
+// views have the names of schemas, and indexes have the results of functions.
 
 // Rebase returns the edit and the operations of a change for the planner's catalog. others are the objects that other transactions have changed.
 func (d *Planner) Rebase(edit *catalog.Edit, ops []emit.Op, others []uint32) (_ *catalog.Edit, _ []emit.Op, err error) {
@@ -132,13 +133,6 @@ func (d *Planner) followInlined(ran *catalog.Catalog, own, others []uint32) (com
 	return true
 }
 
-// definition is what SQLite is told about a table.
-type definition struct {
-	table emit.Op
-	// indexes has those whose keys SQLite computes.
-	indexes map[uint32][]emit.Op
-}
-
 // in returns a planner like this one for another catalog.
 func (d *Planner) in(cat *catalog.Catalog) *Planner {
 	options := d.names.Options
@@ -146,45 +140,63 @@ func (d *Planner) in(cat *catalog.Catalog) *Planner {
 	return New(analyze.New("", options, analyze.CatalogText))
 }
 
-func (d *Planner) definitionOf(r *catalog.Relation) (def definition, err error) {
+// bodiesIn returns those of the declared functions that some expressions over a table take in. called tells that one of these needs a session.
+func (d *Planner) bodiesIn(r *catalog.Relation, texts ...string) (bodies []string, called bool, err error) {
 	defer lookup.Recover(&err)
-	def = definition{d.defineOp(r, r.Physical), map[uint32][]emit.Op{}}
-	for _, i := range r.Indexes {
-		if i.Physical != "" && !i.Computed && !d.indexOnClient(r, i) {
-			def.indexes[i.OID] = d.indexOps(r, i)
+	defer d.analyzer.UsePathFor(r)()
+	var visit func(x tree.Expr) bool
+	visit = func(x tree.Expr) bool {
+		if call, ok := x.(*tree.Call); ok && d.names.Catalog.Function(uint32(call.Fn.OID)) != nil {
+			bodies = append(bodies, d.names.Catalog.Function(uint32(call.Fn.OID)).Body)
+			tree.Walk(call.Body, visit)
+		}
+		return true
+	}
+	for _, text := range texts {
+		if text != "" {
+			called = called || OnClient(d.analyzer, r, text)
+			tree.Walk(d.analyzer.CatalogExpr(d.analyzer.RelationScope(r), text), visit)
 		}
 	}
-	return def, nil
+	return bodies, called, nil
+}
+
+func expressionsOf(i *catalog.Index) []string {
+	texts := []string{i.Where}
+	for _, key := range i.Columns {
+		texts = append(texts, key.Expr)
+	}
+	return texts
 }
 
 // followDefinition gives a table and its indexes, which were defined under one catalog, the definitions of another. complete is false
-// if one of these indexes has come to call a function that SQLite cannot compute.
+// if one of these indexes has come to call a function that needs a session.
 func (d *Planner) followDefinition(table uint32, from, to *catalog.Catalog) (complete bool) {
 	old, r := from.RelationByOID(table), to.RelationByOID(table)
 	if old == nil || r == nil || !r.Stored() {
 		return true
 	}
-	was, err := d.in(from).definitionOf(old)
-	if err != nil { // No DDL could have defined the table anew before, either.
-		return true
-	}
-	is, err := d.in(to).definitionOf(r)
-	d.names.Check(-1, err)
-	before := len(d.ops)
-	if complete = true; was.table.SQL != is.table.SQL {
-		d.add(is.table)
+	then, now, before := d.in(from), d.in(to), len(d.ops)
+	if was, is := then.defineOp(old, old.Physical), now.defineOp(r, r.Physical); was.SQL != is.SQL || was.Bare != is.Bare {
+		d.add(is)
 	}
 	for _, i := range r.Indexes {
-		switch then, now := was.indexes[i.OID], is.indexes[i.OID]; {
-		case then == nil || reflect.DeepEqual(then, now):
-		case now == nil:
-			complete = false
-		default:
-			d.ops = slices.Concat(d.ops, d.dropIndexOps(i), now)
+		if old.IndexByOID(i.OID) == nil || !descriptor.Evaluates(i) {
+			continue
+		}
+		was, _, err := then.bodiesIn(old, expressionsOf(old.IndexByOID(i.OID))...)
+		if err != nil { // No DDL could have built the index anew before, either.
+			continue
+		}
+		is, called, err := now.bodiesIn(r, expressionsOf(i)...)
+		if d.names.Check(-1, err); called {
+			return false
+		} else if !slices.Equal(was, is) {
+			d.ops = append(append(d.ops, d.dropEntriesOps(i)...), now.indexOp(r, i))
 		}
 	}
 	if len(d.ops) > before {
 		d.Edit.Relation(table)
 	}
-	return complete
+	return true
 }

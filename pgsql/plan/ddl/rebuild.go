@@ -10,6 +10,7 @@ import (
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 )
 
 // finish plans what the actions have noted.
@@ -194,11 +195,14 @@ func (t *alteration) rebuild() {
 	for _, i := range t.r.Indexes {
 		if i.Physical == "" {
 			continue
+		} else if t.unattended && !descriptor.IsPlain(t.names.Catalog, i) {
+			t.fail(-1, pgerr.Unsupported("dropping a temporary table is not supported here, because index \"%s\" would have to be built again", i.Name).
+				WithHint("Use DROP TABLE with CASCADE."))
 		}
-		ops, old := t.indexOps(t.r, i), t.old.IndexByOID(i.OID)
-		ops[0].Proven = old != nil && !old.Unbuilt && !i.Computed &&
+		op, old := t.indexOp(t.r, i), t.old.IndexByOID(i.OID)
+		op.Proven = old != nil && !old.Unbuilt && !i.Computed &&
 			!slices.ContainsFunc(t.r.Columns, func(c *catalog.Column) bool { return t.values[c.Num].x != nil && t.indexUses(i, c.Num) })
-		t.ops = append(t.ops, ops...)
+		t.add(op)
 	}
 }
 
@@ -217,7 +221,7 @@ func (t *alteration) copyOp(name string) emit.Op {
 	from := slices.Clone(into)
 	for i, c := range t.r.LiveColumns() {
 		if v := t.values[c.Num]; v.x != nil && t.unattended {
-			from[i] = t.bareSQL(v.over, v.x, emit.InColumn)
+			from[i], _ = emit.Bare(&t.names.Common, v.over, v.x, emit.InColumn)
 		}
 	}
 	from[len(from)-1] = builtin.NewVersion + "()"

@@ -2,6 +2,7 @@ package ddl
 
 import (
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
 )
@@ -12,7 +13,7 @@ func (d *Planner) add(op emit.Op) { d.ops = append(d.ops, op) }
 // defineOp gives the table, stored under a name, the definition that the catalog has of it
 // now, and the name. Columns may be new at the end.
 func (d *Planner) defineOp(r *catalog.Relation, name string) emit.Op {
-	return emit.Op{Step: emit.DefineTable, SQL: d.tableSQL(r, r.Physical), Defines: r.Physical, Params: []types.Value{types.TextValue(name)}}
+	return emit.Op{Step: emit.DefineTable, SQL: d.tableSQL(r, r.Physical), Defines: r.Physical, Bare: d.hasChecks(r), Params: []types.Value{types.TextValue(name)}}
 }
 
 // dropTables drops stored tables.
@@ -45,40 +46,26 @@ func fillOp(r *catalog.Relation, c *catalog.Column) emit.Op {
 	return emit.Op{Step: emit.FillColumn, SQL: "SELECT ?", Params: textValues(r.Physical, c.Physical)}
 }
 
-// indexOps creates the physical index. The first operation defines it.
-func (d *Planner) indexOps(r *catalog.Relation, i *catalog.Index) []emit.Op {
-	defer d.analyzer.UsePathFor(r)()
-	if i.Inverted {
+// indexOp creates the physical index. Unless that is a plain one, it stays empty until COMMIT brings its keys.
+func (d *Planner) indexOp(r *catalog.Relation, i *catalog.Index) emit.Op {
+	op := emit.Op{Defines: i.Physical, Index: i.OID, Params: []types.Value{}, Bare: !descriptor.IsPlain(d.names.Catalog, i)}
+	switch {
+	case i.Inverted:
 		d.checkNearest(i)
-		ops := d.Invert(r, i).create()
-		ops[0].Defines, ops[0].Index = i.Physical, i.OID
-		return ops
+		op.SQL = "CREATE TABLE " + i.Physical + " (k BLOB, b INTEGER, p BLOB, PRIMARY KEY (k, b)) STRICT, WITHOUT ROWID"
+		return op
+	case op.Bare:
+		op.Step = emit.AddIndex
+	case i.Immediate():
+		op.Step = emit.MakeUniqueIndex
 	}
-	op := emit.Op{Builds: r.Physical, Defines: i.Physical, Index: i.OID}
-	if i.Immediate() {
-		op.Step, op.Params = emit.MakeUniqueIndex, []types.Value{}
-	}
-	where := ""
-	if i.Where != "" {
-		if where = i.HiddenPredicate(); !i.Computed {
-			where = d.physicalExpr(r, i.Where, placeIn(i, emit.InCondition))
-		}
-		if i.Immediate() {
-			op.Params = append(op.Params, types.TextValue(where))
-		}
-	}
-	op.SQL = d.indexSQL(r, i, where)
-	return []emit.Op{op}
-}
-
-// IndexSQL returns the definition that SQLite would get of an index now.
-func (d *Planner) IndexSQL(r *catalog.Relation, i *catalog.Index) string {
-	return d.indexOps(r, i)[0].SQL
+	op.SQL, op.Builds = d.indexSQL(r, i), r.Physical
+	return op
 }
 
 // createStored makes the table that stores the rows of r.
 func (d *Planner) createStored(r *catalog.Relation) {
-	d.add(emit.Op{SQL: d.tableSQL(r, r.Physical), Defines: r.Physical})
+	d.add(emit.Op{SQL: d.tableSQL(r, r.Physical), Defines: r.Physical, Bare: d.hasChecks(r)})
 }
 
 // ChangeRows adds a change of rows of the system catalogs that the catalog in memory does not have.

@@ -171,7 +171,7 @@ func (d *Planner) EndTransaction(drop, empty []uint32, dirty func(uint32) bool) 
 		if d.names.Does(effect.Deletes); r.IsLocal() {
 			c.empty(r)
 		} else {
-			c.Ops = append(c.Ops, emit.Op{SQL: "DELETE FROM " + r.Physical})
+			c.Ops = append(c.Ops, emit.Op{Step: emit.ClearTables, Params: textValues(r.StoredTables()...)})
 		}
 	}
 	if gone := d.temporaryTables(drop); len(gone) > 0 {

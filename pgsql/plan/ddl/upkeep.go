@@ -34,7 +34,7 @@ func (d *Planner) Upkeep(s *ast.UpkeepStmt) *Change {
 	return d.Finish()
 }
 
-// reindex builds those of some indexes anew that have no entries yet, that can become exact ones, or whose keys SQLite computes.
+// reindex builds those of some indexes anew that have no entries yet, that can become exact ones, or whose keys may have gone stale.
 func (d *Planner) reindex(table *catalog.Relation, indexes []uint32) {
 	for _, old := range table.Indexes {
 		if !slices.Contains(indexes, old.OID) {
@@ -47,7 +47,7 @@ func (d *Planner) reindex(table *catalog.Relation, indexes []uint32) {
 		} else if exact := old.Exact || d.names.Catalog.NeedsExact(old); exact != old.Exact || old.MayGoStale() {
 			r, i := d.Edit.Index(old.OID)
 			d.setExact(r, i, exact)
-			d.ops = slices.Concat(d.ops, d.dropEntriesOps(old), d.indexOps(r, i))
+			d.buildAgain(r, i)
 		}
 	}
 }

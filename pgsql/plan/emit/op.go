@@ -16,7 +16,8 @@ const (
 	CheckKeys            // they are again
 	DefineTable          // the table Params[0] gets the definition SQL, and keeps its rows
 	DropTables           // the tables Params go
-	MakeUniqueIndex      // by SQL, CREATE UNIQUE INDEX; Params[0] is its condition, if it has one
+	MakeUniqueIndex      // by SQL, CREATE UNIQUE INDEX
+	AddIndex             // the index that SQL defines is made without entries
 	StoreRows            // SQL, an INSERT into Table, runs for each row of a rewrite
 	DropColumns          // DefineTable for a table that loses the columns Params[1:]; SQL may be "", for no other change
 	FillColumn           // the rows of the table Params[0] get in the new column Params[1] what SQL gives for Params[2:]
@@ -33,13 +34,13 @@ type Op struct {
 	SQL     string
 	Verb    int                // place in SQL behind the word INSERT or UPDATE, if it is one of them
 	OfEdit  bool               // it writes rows of a catalog.Edit
-	Counts  bool               // the result of the entry counts its changed rows
 	Params  []types.Value      // of catalog rows: the op has its own parameters, not the client's
 	Sets    int                // SQL runs once for each len(Params)/Sets of Params; 0 means 1
 	Table   string             // of StoreRows
 	Builds  string             // the table of whose rows it makes an index or, with a Verb, a copy
 	Defines string             // the table or index of which SQL is the whole definition
 	Index   uint32             // the OID of that index
+	Bare    bool               // that definition leaves out expressions, on which the nodes of release 0.3 would rely
 	Proven  bool               // the rows are known to fit that index
 	Rows    *catalog.RowChange // catalog.Op.Rows
 }

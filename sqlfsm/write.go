@@ -1,0 +1,107 @@
+package sqlfsm
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/treewriter"
+)
+
+// The operations of format 8 on rows and keys
+//
+// Package treewriter applies them. No hook of SQLite fires for that, so all who have to know of a write learn of it here.
+
+// writeWatch implements treewriter.Observer for an executor.
+type writeWatch struct {
+	x  *executor
+	op *raftlog.Operation
+	// captured is the table of op if its rows give records of the change stream.
+	captured *capturedTable
+	// lists tells that the footprint gets the single rows.
+	lists bool
+}
+
+// write is OpWrite.
+func (x *executor) write(op *raftlog.Operation) (err error) {
+	x.watch = writeWatch{x: x, op: op}
+	if c := op.Change; c.Tree == "" {
+		x.watch.lists = x.footprint != nil && x.footprint.beginWrite(op)
+		if x.capture.wants(op) {
+			if x.watch.captured, err = x.capture.table(op.Table); err != nil {
+				return err
+			}
+		}
+	}
+	x.trees.Unchecked = x.unchecked
+	return x.trees.Write(op)
+}
+
+// Row implements treewriter.Observer.
+func (w *writeWatch) Row(row *treewriter.Change) error {
+	if w.lists {
+		w.x.footprint.list(w.op.Change.Relation, w.op.Change.Action, row.OldRowID, row.NewRowID)
+	}
+	if w.captured == nil {
+		return nil
+	}
+	return w.x.capture.addRow(w.captured, row)
+}
+
+// Wrote implements treewriter.Observer.
+func (w *writeWatch) Wrote(table string, rows int64) {
+	if w.x.used != nil {
+		w.x.used(sqlite.Access{Table: table, Write: true}, rows)
+	}
+}
+
+// Searched implements treewriter.Observer.
+func (w *writeWatch) Searched(table string) {
+	if w.x.used != nil {
+		w.x.used(sqlite.Access{Table: table}, 0)
+	}
+}
+
+// settleFor has the indexes complete before an operation that may read or define them.
+func (x *executor) settleFor(op *raftlog.Operation) error {
+	if op.Kind == raftlog.OpWrite || op.Kind == raftlog.OpMessage {
+		return nil
+	}
+	return x.trees.Settle()
+}
+
+// errOutdated ends an entry that its proposer has to make again.
+var errOutdated = errors.New("the entry is outdated")
+
+// expect is OpExpect and OpRecheck.
+func (x *executor) expect(op *raftlog.Operation) error {
+	switch digest, err := treewriter.Digest(x.conn, op); {
+	case err != nil || bytes.Equal(digest, op.Expect):
+		return err
+	case op.Kind == raftlog.OpRecheck:
+		return errOutdated
+	}
+	return treewriter.ErrRefused
+}
+
+// renumber comes before some tables lose all rows. With replaced their rows come back under the same rowids.
+func (x *executor) renumber(tables []string, replaced bool) (err error) {
+	for i := 0; x.marksRowIDs && err == nil && i < len(tables); i++ {
+		switch oid, ofUser := userTable(tables[i]); {
+		case !ofUser:
+		case replaced:
+			err = x.trees.KeepNumbers(oid, tables[i])
+		default:
+			err = x.trees.DropNumbers(oid)
+		}
+	}
+	return err
+}
+
+// isLate tells whether an entry would write rows by SQL, although the file has format 8 by now. Tracked builds and high-water marks would miss these rows.
+func (a *applier) isLate(e *raftlog.Entry) bool {
+	isTable := func(relation uint32) bool { return !raftlog.IsNodeMark(relation) }
+	return a.applied.version.Has(raftlog.TreeWrites) && !a.format.Has(raftlog.TreeWrites) && slices.ContainsFunc(e.Writes, isTable)
+}
