@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -33,7 +34,7 @@ func builtIndexes(c *sqltest.Cluster) (adopted, whole *atomic.Int64) {
 	adopted, whole = new(atomic.Int64), new(atomic.Int64)
 	c.Watch(func(e *raftlog.Entry) {
 		for _, op := range e.Operations {
-			if op.Kind == raftlog.OpAdoptIndex {
+			if op.Kind == raftlog.OpAddIndex && op.Stage != 0 {
 				adopted.Add(1)
 			} else if op.Builds != "" && op.Verb == 0 {
 				whole.Add(1)
@@ -164,26 +165,37 @@ func TestLargeTablesInPostgreSQL(t *testing.T) {
 	confirm(theirs, checkCases)
 }
 
-// Another client writes to the table before each entry of the build.
+// Another client writes to the table before each entry of the build. It waits only for the last two entries of an index whose keys apply cannot compute.
 func TestConcurrentBuildFollowsWriters(t *testing.T) {
 	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
 		other, random, next := c.Nodes[0].Connect(), rand.New(rand.NewPCG(1, 2)), 1000
+		sqltest.Expect(t, other, "SET lock_timeout = 100", "")
+		waits := 0
 		c.Watch(func(e *raftlog.Entry) {
-			if !e.ChangesSchema && !hasKind(e, raftlog.OpFillTree, raftlog.OpCatchUpIndex) {
+			if !e.ChangesSchema && !hasKind(e, raftlog.OpFillTree, raftlog.OpCatchUpKeys) {
 				return
 			}
 			next++
-			sqltest.Expect(t, other, fmt.Sprintf([]string{
+			answer := runEach(other, fmt.Sprintf([]string{
 				"INSERT INTO t (id, n, word, raw) VALUES (%[2]d, %[1]d %% 7, 'w%[2]d', 'r%[2]d')",
 				"UPDATE t SET n = %[2]d %% 7, word = 'w%[2]d', amount = %[2]d, ratio = NULL WHERE id = %[1]d",
 				"UPDATE t SET id = %[2]d WHERE id = %[1]d",
 				"BEGIN; DELETE FROM t WHERE id = %[1]d; INSERT INTO t (id, raw) VALUES (%[1]d, 'r%[2]d'); COMMIT",
 				"INSERT INTO t (id, raw) VALUES (%[1]d, 'r%[2]d') ON CONFLICT (id) DO UPDATE SET word = NULL",
 				"UPDATE t SET n = nullif(%[2]d %% 7, 0) WHERE id BETWEEN %[1]d AND %[1]d + 9",
-			}[random.IntN(6)], 1+random.IntN(300), next), "")
+			}[random.IntN(6)], 1+random.IntN(300), next))
+			if answer == "ERROR 55P03" {
+				waits++
+			} else if answer != "" {
+				t.Errorf("a write gets %s", answer)
+			}
 		})
 		for _, shape := range indexShapes {
+			waits = 0
 			sqltest.Expect(t, conn, "CREATE "+fmt.Sprintf(shape, "CONCURRENTLY"), "")
+			if computed := regexp.MustCompile(`WHERE|DISTINCT|\(\(`).MatchString(shape); waits > 2 || waits > 0 && !computed {
+				t.Errorf("%d writes have waited for %s", waits, shape)
+			}
 		}
 		if next < 1100 {
 			t.Errorf("only %d writes came between", next-1000)
@@ -204,12 +216,12 @@ func during(c *sqltest.Cluster, kind raftlog.OpKind, run func()) {
 func TestDuplicateThatComesDuringABuild(t *testing.T) {
 	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
 		other := c.Nodes[0].Connect()
-		for _, phase := range []raftlog.OpKind{raftlog.OpFillTree, raftlog.OpAdoptIndex} {
+		for _, phase := range []raftlog.OpKind{raftlog.OpFillTree, raftlog.OpAddIndex} {
 			during(c, phase, func() { sqltest.Expect(t, other, "INSERT INTO t (id, word) VALUES (0, md5('9'))", "") })
 			sqltest.Expect(t, conn, "CREATE UNIQUE INDEX CONCURRENTLY ON t (word)", "ERROR 23505")
 			sqltest.Expect(t, conn, "DELETE FROM t WHERE id = 0", "")
 		}
-		during(c, raftlog.OpCatchUpIndex, func() { // two rows swap their keys
+		during(c, raftlog.OpAddIndex, func() { // two rows swap their keys
 			sqltest.Expect(t, other, "UPDATE t SET word = md5((3 - id)::text) WHERE id < 3", "")
 			sqltest.Expect(t, other, "BEGIN; INSERT INTO t (id, word) VALUES (0, 'late')", "")
 		})

@@ -37,7 +37,7 @@ func TestLargeTransactionsHaveShortEntries(t *testing.T) {
 			for _, op := range e.Operations {
 				if op.Kind == raftlog.OpAdoptTrees {
 					replaced.Add(1)
-				} else if op.Builds != "" || overflows(e) || op.Kind == raftlog.OpChangeRow && op.Sets > 10 {
+				} else if op.Builds != "" || overflows(e) || op.ChangesRows() && op.Sets > 10 {
 					long.Add(1)
 				}
 			}

@@ -50,7 +50,7 @@ func TestPatchesHaveShortEntries(t *testing.T) {
 		var long atomic.Int64
 		c.Watch(func(e *raftlog.Entry) {
 			for _, op := range e.Operations {
-				if overflows(e) || op.Kind == raftlog.OpChangeRow && op.Sets > 10 && op.Table != "" {
+				if overflows(e) || op.ChangesRows() && op.Sets > 10 && op.Table != "" {
 					long.Add(1)
 				}
 			}

@@ -20,7 +20,7 @@ import (
 // entry of the statement makes the table of that tree the index (sqlite.Conn.AdoptIndex).
 //
 // Where the writers go on meanwhile the build is tracked. Before the keys are read, the tree writer begins to list the rows that
-// change (treewriter/tracking.go). The sort leaves these out. The client's node then sends their keys, until the list is empty.
+// change (treewriter/tracking.go). The sort leaves these out. The client's node then sends their keys, until the list is empty. Apply itself copies the last keys of a plain index.
 
 func (b Build) changed() string { return b.name() + treewriter.ListSuffix }
 
@@ -78,9 +78,12 @@ func (b Build) CatchUp(definition string) raftlog.Operation {
 	return raftlog.Operation{Kind: raftlog.OpCatchUpKeys, Stage: uint64(b), SQL: definition}
 }
 
-// Adopt returns the operation that takes the place of a CREATE INDEX.
-func (b Build) Adopt(format raftlog.Version, create raftlog.Operation, tracked bool) raftlog.Operation {
+// Adopt returns the operation that takes the place of a CREATE INDEX. copies are the columns of a tracked index that is a plain one.
+func (b Build) Adopt(format raftlog.Version, create raftlog.Operation, tracked bool, copies []string) raftlog.Operation {
 	create.Kind, create.Stage, create.Params, create.Builds = raftlog.OpAddIndex, uint64(b), []types.Value{types.BoolValue(tracked)}, ""
+	for _, column := range copies {
+		create.Params = append(create.Params, types.TextValue(column))
+	}
 	if !format.Has(raftlog.TreeWrites) {
 		create.Kind = raftlog.OpAdoptIndex
 	}
@@ -102,17 +105,23 @@ func tracking(conn *sqlite.Conn, tables ...string) ([]Build, error) {
 	return builds, err
 }
 
-// catchUpKeys is OpCatchUpKeys.
-func (x *executor) catchUpKeys(op *raftlog.Operation) error {
+// catchUpKeys is OpCatchUpKeys, and the last catching up of OpAddIndex for a plain index.
+func (x *executor) catchUpKeys(op *raftlog.Operation) (err error) {
 	b, i := Build(op.Stage), parseIndex(op.SQL)
-	switch key, err := x.trees.CatchUp(treewriter.Build{Table: i.table, List: b.changed(), Keys: b.tree(0), Unique: i.unique}, op.Params); {
+	trees := treewriter.Build{Table: i.table, List: b.changed(), Keys: b.tree(0), Unique: i.unique}
+	var key []types.Value
+	if op.Kind == raftlog.OpAddIndex {
+		key, err = x.trees.CatchUpCopies(trees, textsOf(op.Params[1:]))
+	} else {
+		key, err = x.trees.CatchUp(trees, op.Params)
+	}
+	switch {
 	case errors.Is(err, treewriter.ErrRefused):
 		return ErrBuildLost
 	case err == nil && key != nil:
 		return i.duplicate(key)
-	default:
-		return err
 	}
+	return err
 }
 
 // addIndex is OpAddIndex.
@@ -123,6 +132,11 @@ func (x *executor) addIndex(op *raftlog.Operation) error {
 	}
 	if err := x.requireBuild(b); err != nil {
 		return err
+	}
+	if len(op.Params) > 1 {
+		if err := x.catchUpKeys(op); err != nil {
+			return err
+		}
 	}
 	spent := []string{b.parts()}
 	if len(op.Params) > 0 && op.Params[0].Bool() {

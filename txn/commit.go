@@ -106,10 +106,7 @@ func (cm *committer) logChanges(ctx context.Context) error {
 	}
 	var result raftlog.Result
 	for attempt := 0; attempt < replansMax; attempt++ {
-		err := cm.finishBuilds(ctx)
-		if err == nil {
-			err = t.reads.check(ctx, result.Status == raftlog.Outdated)
-		}
+		err := t.reads.check(ctx, result.Status == raftlog.Outdated)
 		if err == nil {
 			result, err = cm.send(ctx)
 		}
@@ -125,9 +122,7 @@ func (cm *committer) logChanges(ctx context.Context) error {
 		case result.Status == raftlog.SchemaChanged:
 			err = cm.followSchema(ctx)
 		case result.Status == raftlog.Outdated && result.Statement >= len(cm.lockConditions()):
-			if cm.contested != nil {
-				err = cm.holdCommits(ctx, cm.contested)
-			}
+			err = cm.followWriters(ctx)
 		case result.Status == raftlog.Conflict && len(t.hot.unconfirmed) > 0:
 			err = t.hot.confirm(ctx)
 		case result.Status == raftlog.Conflict:
@@ -145,9 +140,20 @@ func (cm *committer) logChanges(ctx context.Context) error {
 	return rowlocks.ErrUpdated()
 }
 
+// followWriters prepares the next entry after others have outdated what was evaluated for the last one.
+func (cm *committer) followWriters(ctx context.Context) error {
+	if cm.contested == nil {
+		return nil
+	}
+	if err := cm.holdCommits(ctx, cm.contested); err != nil {
+		return err
+	}
+	return cm.finishBuilds(ctx)
+}
+
 // awaitPrepared waits for the prepared transaction that is in the way of the entry. Others may commit meanwhile.
 func (cm *committer) awaitPrepared(ctx context.Context, held *raftlog.Result) error {
-	if len(cm.contested)+len(cm.tracked) > 0 {
+	if cm.contested != nil {
 		if err := cm.holdCommits(ctx, nil); err != nil {
 			return err
 		}

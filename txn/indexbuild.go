@@ -85,7 +85,10 @@ func (d *definition) buildIndexes(ctx context.Context) error {
 		}
 		if b.ahead { // The statement may have been laid over a newer catalog meanwhile.
 			st := t.changes.Statements[len(t.changes.Statements)-1]
-			if b.At = t.changes.Rows.View(); b.Tracked {
+			b.At = t.changes.Rows.View()
+			if b.Tracked && descriptor.IsPlain(b.plan.NewCatalog, b.index.Definition) {
+				b.Copies = b.index.Copies()
+			} else if b.Tracked {
 				t.commit.tracked = append(t.commit.tracked, b)
 			}
 			st.Built, st.Conditions = append(st.Built, b.Built), append(st.Conditions, b.conditions...)

@@ -15,7 +15,8 @@ import (
 
 // An index that is built while others write (sqlfsm/indexbuild.go)
 //
-// The log lists the rows that change. The build sends their keys in pieces until few are left. COMMIT sends the last ones while the commits of others wait.
+// The log lists the rows that change. The build sends their keys in pieces until few are left. Apply copies the last keys of a plain index. The entry of any other
+// index is refused if some are left, and COMMIT then sends these while the commits of others wait.
 
 // track has the log list the rows that others change from now on, if they may.
 func (b *build) track(ctx context.Context) error {
@@ -71,16 +72,8 @@ func (b *build) catchUp(ctx context.Context) error {
 	return nil
 }
 
-// finishBuilds empties the lists of the transaction's tracked builds.
-func (cm *committer) finishBuilds(ctx context.Context) error {
-	var tables []uint32
-	for _, b := range cm.tracked {
-		tables = append(tables, b.table.OID)
-	}
-	if tables == nil {
-		return nil
-	}
-	err := cm.holdCommits(ctx, tables)
+// finishBuilds empties the lists of committer.tracked.
+func (cm *committer) finishBuilds(ctx context.Context) (err error) {
 	for _, b := range cm.tracked {
 		b.resume = nil
 		for more := true; more && err == nil; more = b.resume != nil {

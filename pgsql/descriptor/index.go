@@ -109,6 +109,11 @@ func nullMarker(of types.OID, exact bool) types.Value {
 	return types.BlobValue([]byte{})
 }
 
+// StandsForNull tells whether a stored value of the key with a number is that marker.
+func StandsForNull(cat *catalog.Catalog, i *catalog.Index, n int, v types.Value) bool {
+	return i.NullsNotDistinct && v.Identical(nullMarker(i.Columns[n].Type, cat.ExactCollation(i, n) != ""))
+}
+
 // IndexTree returns the order of an index.
 func IndexTree(cat *catalog.Catalog, table *catalog.Relation, def *catalog.Index) *storage.Tree {
 	tree := &storage.Tree{Name: def.Physical, Partial: def.Where != "", Table: table.Physical}
@@ -213,7 +218,15 @@ func (ix *Index) Open(trees storage.Snapshot) (*storage.Rows, error) {
 	return storage.OpenRows(trees, ix.Search.Table.Tree, ix.Select(), len(ix.Search.Table.Fields))
 }
 
-// ReadNames returns the names of these fields, each once and in the order of the table.
+// Copies returns the names of the fields that are the keys of a plain index, in their order.
+func (ix *Index) Copies() (names []string) {
+	for _, part := range ix.parts {
+		names = append(names, ix.Search.Table.Names[part.field])
+	}
+	return names
+}
+
+// ReadNames returns the names of the fields Reads, each once and in the order of the table.
 func (ix *Index) ReadNames() (names []string) {
 	for _, c := range ix.Select() {
 		names = append(names, c.Name)

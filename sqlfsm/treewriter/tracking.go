@@ -155,26 +155,83 @@ func (w *Writer) beginCatchUp(b Build) (c *catchUp, err error) {
 	return c, err
 }
 
-// row gives a row the second of two packed keys in the place of the first.
+// row gives a row the second of two packed keys in the place of the first, if the row still has a hash.
 func (c *catchUp) row(rowid int64, hash types.Value, packed []types.Value) (duplicate []types.Value, err error) {
 	now, err := c.rows.Fetch(rowid)
 	if err != nil || (now == nil) != hash.IsNull() || now != nil && c.hash(now) != hash.Int64() {
 		return nil, err
 	}
+	old, hasOld := raftlog.Unpacked(packed[0])
+	key, hasNew := raftlog.Unpacked(packed[1])
+	if !hasOld || !hasNew {
+		return nil, errMalformed
+	}
+	return c.replace(rowid, old, key)
+}
+
+// CatchUpCopies is CatchUp for all listed rows of a plain index, whose keys are some columns.
+func (w *Writer) CatchUpCopies(b Build, columns []string) (duplicate []types.Value, err error) {
+	err = w.editing(func() error {
+		c, err := w.beginCatchUp(b)
+		if err != nil {
+			return err
+		}
+		list, err := w.schema.table(b.List)
+		if err != nil {
+			return err
+		}
+		places, ok := list.places(columns)
+		if !ok {
+			return errMalformed
+		}
+		for more := true; more && err == nil && duplicate == nil; {
+			if more, err = c.listed.Seek(nil, false, false); more {
+				duplicate, err = c.copy(list, places)
+			}
+		}
+		return err
+	})
+	return duplicate, err
+}
+
+// copy catches up with the row at the cursor of the list. Its keys have some places there.
+func (c *catchUp) copy(list *table, places []int) (duplicate []types.Value, err error) {
+	rowid, listed := c.listed.RowID(), make([]types.Value, len(list.Columns))
+	if err := c.listed.ReadRow(list.DeclaredTable, listed); err != nil {
+		return nil, err
+	}
+	var old, key []types.Value
+	switch Was(listed[0].Int64()) {
+	case WasUnknown:
+		return nil, ErrRefused
+	case WasRow:
+		old = types.CloneRow(c.pick(listed, places))
+	}
+	now, err := c.rows.Fetch(rowid)
+	if err != nil {
+		return nil, err
+	} else if now != nil {
+		copy(listed[1:], now)
+		key = types.CloneRow(c.pick(listed, places))
+	}
+	return c.replace(rowid, old, key)
+}
+
+// replace takes a row from the list, and gives it a key in the place of its old one. Either may be nil.
+func (c *catchUp) replace(rowid int64, old, key []types.Value) (duplicate []types.Value, err error) {
 	if found, err := c.listed.FindRow(rowid); !found {
 		return nil, err
 	}
 	if err := c.listed.Delete(); err != nil {
 		return nil, err
 	}
-	for i := range packed {
-		key, ok := raftlog.Unpacked(packed[i])
-		if ok && key == nil {
+	for _, change := range []keyChange{{key: old, rowid: rowid, deletes: true}, {key: key, rowid: rowid}} {
+		if change.key == nil {
 			continue
-		} else if !ok || len(key) != len(c.keys.Keys)-1 {
+		} else if len(change.key) != len(c.keys.Keys)-1 {
 			return nil, errMalformed
 		}
-		if taken, err := c.writeEntry(c.entries, keyChange{key: key, rowid: rowid, deletes: i == 0}); err != nil {
+		if taken, err := c.writeEntry(c.entries, change); err != nil {
 			return nil, err
 		} else if taken && c.unique {
 			return c.findRival(key, rowid)

@@ -48,8 +48,9 @@ type Rewritten struct {
 type Built struct {
 	Build      sqlfsm.Build
 	Definition string
-	// Tracked tells that others write to its table.
+	// Tracked tells that others write to its table. Copies then names the keys of a plain index.
 	Tracked bool
+	Copies  []string
 	// Rows are the changes of that table, and Last is its greatest stored rowid. The keys have the rowids that Set.Lasting gives for these.
 	Rows *writebuffer.Table
 	Last int64
@@ -199,7 +200,7 @@ func (st *Statement) operations(format raftlog.Version) []raftlog.Operation {
 	}
 	for _, b := range st.Built {
 		op := &operations[slices.IndexFunc(operations, func(op raftlog.Operation) bool { return op.SQL == b.Definition && op.Builds != "" })]
-		*op = b.Build.Adopt(format, *op, b.Tracked)
+		*op = b.Build.Adopt(format, *op, b.Tracked, b.Copies)
 	}
 	return operations
 }
