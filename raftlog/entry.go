@@ -157,13 +157,14 @@ const (
 	// The kinds of TreeWrites.
 
 	OpWrite    // each set of Params is a row or a key, as Change says
-	OpExpect   // Params are Ranges; unless these have the digest Expect, the entry is a Conflict
-	OpRecheck  // OpExpect, but the entry is Outdated: its proposer checks a constraint again
+	OpExpect   // Params are a Search; unless its rows have the digest Expect, the entry is a Conflict
+	OpRecheck  // Params are Ranges; unless these have that digest, the entry is Outdated: its proposer checks a constraint again
 	OpDraw     // the sequence Params[0] gives Params[1] values; both are INTEGER
 	OpSetValue // setval, with its three arguments as INTEGER
 	OpNotify   // each set of Params is a channel and a payload
 	// OpAddIndex makes the index that SQL defines, without a look at its table. It has the keys of the build Stage, or with 0 none. If
-	// Params[0] (INTEGER) says that this build is tracked, the entry is Outdated unless the build has caught up.
+	// Params[0] (INTEGER) says that this build is tracked, the entry is Outdated unless the build has caught up. A plain index
+	// has its columns in Params[1:], and catches up by itself.
 	OpAddIndex
 	// OpCatchUpKeys is for the tracked build Stage of the index SQL. Each set of Params has a rowid, the hash of the tracked fields or
 	// NULL for a deleted row, and two BLOBs with the values of the old and the new key.

@@ -1,6 +1,10 @@
 package raftlog
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
 
 // inFormat7 returns an operation as release 0.3 understands it.
 func (o *Operation) inFormat7() *Operation {
@@ -17,4 +21,22 @@ func (o *Operation) inFormat7() *Operation {
 		return o
 	}
 	return &old
+}
+
+// inFormat7 returns a query that runs once for each value of the first term with several. It leaves other such terms out, and so may find more rows.
+func (s *Search) inFormat7() Operation {
+	op := Operation{Kind: OpExec, SQL: "SELECT " + strings.Join(append(slices.Clip(s.Fields), "1"), ", ") + " FROM " + s.Table + " WHERE 1", Sets: 1, Read: true}
+	var terms []Comparison
+	for _, t := range s.Terms {
+		if len(t.Values) == 1 || len(t.Values) > 1 && op.Sets == 1 {
+			op.SQL += " AND " + t.Field + " COLLATE " + cmp.Or(t.Collation, "BINARY") + " " + t.Operator + " ?"
+			op.Sets, terms = max(op.Sets, len(t.Values)), append(terms, t)
+		}
+	}
+	for set := range op.Sets {
+		for _, t := range terms {
+			op.Params = append(op.Params, t.Values[set%len(t.Values)])
+		}
+	}
+	return op
 }

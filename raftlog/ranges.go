@@ -17,9 +17,9 @@ type Ranges struct {
 // Range has the entries from one key to another, both included. A key stands for all that begin with it, so an empty one is no bound.
 type Range struct{ From, To []types.Value }
 
-// Operation returns an OpExpect or an OpRecheck, which still lacks its digest. Its parameters are the tree, a BLOB with the fields, and for
+// Operation returns an OpRecheck, which still lacks its digest. Its parameters are the tree, a BLOB with the fields, and for
 // each range two BLOBs of values. The second is NULL where it equals the first.
-func (r *Ranges) Operation(kind OpKind) Operation {
+func (r *Ranges) Operation() Operation {
 	params := append(make([]types.Value, 0, 2+2*len(r.List)), types.TextValue(r.Tree), types.BlobValue(appendColumns(nil, r.Fields)))
 	for _, part := range r.List {
 		var to types.Value
@@ -28,7 +28,7 @@ func (r *Ranges) Operation(kind OpKind) Operation {
 		}
 		params = append(params, Packed(part.From), to)
 	}
-	return Operation{Kind: kind, Params: params, Read: true}
+	return Operation{Kind: OpRecheck, Params: params, Read: true}
 }
 
 // ParseRanges is the inverse of Ranges.Operation.

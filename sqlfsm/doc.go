@@ -17,7 +17,7 @@
 //  2. its dependencies: planned against another definition → SchemaChanged;
 //     its conditions: a table was written since → Outdated;
 //  3. its operations, under its Moment and settings, in a savepoint where more
-//     than one statement could have to be undone;
+//     than one statement could have to be undone; package treewriter applies those on rows and keys;
 //  4. its digests: an operation whose result differs from what the client was
 //     shown → Conflict, nothing changed;
 //  5. the Ledger again, which records the outcome.
@@ -51,6 +51,7 @@
 //	                           schema of temporary relations
 //	polyreme_relation_version  versions that dependencies name; 0 is the schema
 //	polyreme_written           the last entry that changed rows of each table
+//	polyreme_rowid             the last rowid that a table has given, where that row is gone
 //	polyreme_xact_range        the transaction ids that nodes have drawn
 //	polyreme_xact              outcomes by transaction id, for some hours
 //	polyreme_prepared          prepared transactions; made with the first

@@ -24,15 +24,15 @@ const PageSize = sqlite.PageSize
 // ErrInterrupted ends the work on a Reader whose Watcher has seen its context end.
 var ErrInterrupted = sqlite.ErrInterrupted
 
-// Digest runs a query, and returns the Expect with which it passes in apply on the same state. It also tells about how many nanoseconds that takes.
-func (r *Reader) Digest(query *raftlog.Operation) (digest []byte, work int64, err error) {
-	if query.Kind != raftlog.OpExec {
-		digest, err = treewriter.Digest(r.Conn, query)
-		return digest, 0, r.Err(err)
+// Digest returns the Expect with which a condition passes in apply on the same state.
+func (r *Reader) Digest(condition *raftlog.Operation) ([]byte, error) {
+	if condition.Kind != raftlog.OpExec {
+		digest, err := treewriter.Digest(r.Conn, condition)
+		return digest, r.Err(err)
 	}
-	x, before := executor{conn: r.Conn, env: r.Env}, r.Conn.Worked()
-	err = x.exec(query, new(raftlog.StatementResult), true)
-	return x.digest, r.Conn.Worked() - before, r.Err(err)
+	x := executor{conn: r.Conn, env: r.Env}
+	err := x.exec(condition, new(raftlog.StatementResult), true)
+	return x.digest, r.Err(err)
 }
 
 // SizeOf estimates a table. One that is not there is empty.

@@ -309,13 +309,13 @@ func (t *twoPhase) rehearse(e *raftlog.Entry) (result raftlog.Result, kept []typ
 		return t.rehearseByHook(e)
 	}
 	changes := raftlog.Entry{Moment: e.Moment, Settings: e.Settings, Dependencies: e.Dependencies, Rehearsed: true}
-	reads, steps := changes, int64(0)
+	reads := changes
 	for _, op := range e.Operations {
 		switch {
 		case op.Kind == raftlog.OpWrite, op.Kind == raftlog.OpUncheck, op.Kind == raftlog.OpCheck:
 			changes.Operations = append(changes.Operations, op)
-		case op.Read, op.Kind == raftlog.OpSet:
-			reads.Operations, steps = append(reads.Operations, op), steps+op.StepsMax
+		case op.Read:
+			reads.Operations = append(reads.Operations, op)
 		case op.Kind != raftlog.OpOrigin && op.Kind != raftlog.OpAdvisory:
 			return failed(0, ErrTooLargeToPrepare), nil, nil
 		}
@@ -324,7 +324,7 @@ func (t *twoPhase) rehearse(e *raftlog.Entry) (result raftlog.Result, kept []typ
 	if reads.Operations != nil {
 		kept[1] = types.BlobValue(raftlog.EncodeEntryAs(t.format, &reads))
 	}
-	if rowBytesOf(&changes) > preparedBytesMax || len(kept[1].Bytes) > preparedBytesMax || steps > preparedStepsMax {
+	if rowBytesOf(&changes) > preparedBytesMax || len(kept[1].Bytes) > preparedBytesMax {
 		return failed(0, ErrTooLargeToPrepare), nil, nil
 	}
 	result, err = t.try(e)

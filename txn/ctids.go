@@ -13,7 +13,7 @@ import (
 
 // A ctid that a client brings back
 //
-// A ctid is a rowid. The transaction's own rows keep theirs until COMMIT, but the rowid of a row that others have deleted may be given again. At READ COMMITTED a
+// A ctid is a rowid. The transaction's own rows keep theirs until COMMIT, and no number is given twice. But an integer primary key that others have deleted may come again. At READ COMMITTED a
 // statement that searches by a ctid from outside fails with 40001 where that has happened since its transaction first named a ctid of that table.
 
 func errCtidReused() error {

@@ -25,7 +25,8 @@
 //     that is newer than the commit of whoever had these locks before, and reports any violation (package tablewriter, writerhost.go).
 //  7. The buffer gets a version of each row, with the changed columns and a hash of the old row (packages changeset and writebuffer). The
 //     AFTER triggers fire, the client is answered, and the transaction lets its state go.
-//  8. COMMIT encodes the buffer as one entry of the log (entry.go). Each node applies that entry to its SQLite file, and the locks end.
+//  8. COMMIT adds the keys of indexes with expressions (evaluation.go), and encodes the buffer as one entry of the log (entry.go).
+//     Each node applies that entry to its SQLite file, and the locks end.
 //
 // While the locks hold, the entry applies. But a node that is cut off from the leader loses its locks, so the entry has conditions, which apply tests: each changed row must have its hash,
 // keys must be free, each table must have the definition that it had, and a table that was locked against writers must be unchanged

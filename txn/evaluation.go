@@ -60,7 +60,11 @@ func (cm *committer) evaluate(ctx context.Context) (v evaluation, done func(), e
 		}
 		return v.recheck()
 	})
-	if cm.contested = v.read; err != nil && ctx.Err() == nil && t.attempt.isOptimistic() { // Its rows may have changed.
+	cm.contested = v.read
+	for _, b := range cm.tracked {
+		cm.contested = append(cm.contested, b.table.OID)
+	}
+	if err != nil && ctx.Err() == nil && t.attempt.isOptimistic() { // Its rows may have changed.
 		err = errRefused
 	}
 	return v, done, err
@@ -139,8 +143,8 @@ func (v *evaluation) recheck() error {
 		return err
 	}
 	for i := 0; err == nil && i < len(found.Ranges); i++ {
-		op := found.Ranges[i].Operation(raftlog.OpRecheck)
-		op.Expect, _, err = v.newest.Digest(&op)
+		op := found.Ranges[i].Operation()
+		op.Expect, err = v.newest.Digest(&op)
 		v.rechecks = append(v.rechecks, op)
 	}
 	return err

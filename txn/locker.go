@@ -9,10 +9,10 @@ import (
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 	"polyreme/txn/changeset"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
@@ -471,24 +471,29 @@ func (t *Transaction) expectRows(ctx context.Context, p *plans.Plan, rows []lock
 		}
 		defer s.release()
 	}
-	checks, tables := rowlocks.Checks(t.node.Store.Version(), p, s.catalog, rows, what)
-	for i := 0; err == nil && i < len(checks); i++ {
-		x := changeset.Expectation{Operation: checks[i], Plan: p, Settings: t.settings, Tables: tables[i:][:1]}
-		if x.Expect, _, err = t.digest(ctx, s, &x); err == nil {
-			t.changes.Expect(x)
+	for _, check := range rowlocks.Checks(s.catalog, rows, what) {
+		x, err := t.expectation(ctx, s, p, &check)
+		if err != nil {
+			return err
 		}
+		t.changes.Expect(x)
 	}
-	return err
+	return nil
 }
 
-// digest is sqlfsm.Reader.Digest for the query of an expectation.
-func (t *Transaction) digest(ctx context.Context, s *state, x *changeset.Expectation) (digest []byte, work int64, err error) {
-	defer func(now *settings.State) { t.settings = now }(t.settings)
-	t.settings = x.Settings
+// digest is sqlfsm.Reader.Digest for an expectation.
+func (t *Transaction) digest(ctx context.Context, s *state, x *changeset.Expectation) (digest []byte, err error) {
 	err = t.watching(ctx, s, func() (err error) {
-		t.equipReader(s.Env, x.Plan.Catalog)
-		digest, work, err = s.Digest(&x.Operation)
+		digest, err = s.Digest(&x.Operation)
 		return err
 	})
-	return digest, work, err
+	return digest, err
+}
+
+// expectation says that a search in a table finds what it finds in a state.
+func (t *Transaction) expectation(ctx context.Context, s *state, p *plans.Plan, search *raftlog.Search) (x changeset.Expectation, err error) {
+	table, _ := sqlfsm.TableOID(search.Table)
+	x = changeset.Expectation{Operation: search.Operation(t.node.Store.Version()), Plan: p, Tables: []uint32{table}}
+	x.Expect, err = t.digest(ctx, s, &x)
+	return x, err
 }

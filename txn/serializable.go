@@ -163,23 +163,21 @@ func (rs *readSet) read(ctx context.Context, p *Portal) error {
 	return err
 }
 
-// simpleWork is about how many nanoseconds a query may have taken that the log is to run.
-const simpleWork = 1 << 20
-
 // expectRow has the log read the row of a simple query again, and tells whether it will.
 func (rs *readSet) expectRow(ctx context.Context, p *Portal) (checked bool, err error) {
 	t := rs.tx
 	if !p.Plan.ReadsOneRow() || p.Plan.NamesLocal || !rs.isStoredAsPlanned(p.Plan, p.Plan.ReadsRelations[0]) || t.changes.ExpectedBytes() > t.settings.WorkspaceBytes/16 {
 		return false, nil
 	}
-	x := changeset.Expectation{Operation: p.Plan.Validated(p.Plan.RowSQL, p.Params), Plan: p.Plan, Settings: t.settings, Tables: p.Plan.ReadsRelations}
-	digest, work, err := t.digest(ctx, t.state, &x)
-	if err != nil || work > simpleWork { // It may have failed for a row that the transaction has replaced.
+	search, err := p.Plan.Row.Of(t.FormulaEnv(ctx, p.Plan.Catalog), p.Params)
+	if err != nil { // The query reports that, if it comes to compute the value.
 		return false, context.Cause(ctx)
 	}
-	x.Expect = digest
-	t.changes.Expect(x)
-	return true, nil
+	x, err := t.expectation(ctx, t.state, p.Plan, search)
+	if err == nil {
+		t.changes.Expect(x)
+	}
+	return true, err
 }
 
 // isStoredAsPlanned tells whether the state of the transaction has a table with the definition that a plan knows.
@@ -328,7 +326,7 @@ func (rs *readSet) recheck(ctx context.Context, newer *state) error {
 	}
 	for _, x := range t.changes.Expected {
 		if t.node.Store.Changed(x.Tables, t.state.Index) {
-			digest, _, err := t.digest(ctx, newer, &x)
+			digest, err := t.digest(ctx, newer, &x)
 			if err := sameResult(x.Plan, bytes.Equal(digest, x.Expect), err); err != nil {
 				return err
 			}

@@ -1,7 +1,6 @@
 package txn
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -9,6 +8,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/distribution"
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -135,16 +135,27 @@ func (rs *readSet) expectAll(ctx context.Context) error {
 	return nil
 }
 
-// searchOf returns a query for all stored rows of a table that a query may have read, with its digest on the state of the transaction.
-func (rs *readSet) searchOf(ctx context.Context, r *read, table *catalog.Relation) (x changeset.Expectation, err error) {
-	t, p := rs.tx, r.plan
-	x = changeset.Expectation{Operation: p.Validated(plan.AllRows(table), nil), Plan: p, Settings: cmp.Or(r.settings, t.settings), Tables: []uint32{table.OID}}
-	if p.ForPart == 0 && p.ForCall == 0 && r.query != nil {
-		if st, err := t.PlanFor(ctx, p, &distribution.Facts{Searches: true}); err == nil && st.Searches[table.OID] != "" {
-			x.Operation = p.Validated(st.Searches[table.OID], r.params)
-		}
+// searchOf returns an expectation of all stored rows of a table that a query may have read, as the state of the transaction has them.
+func (rs *readSet) searchOf(ctx context.Context, r *read, table *catalog.Relation) (changeset.Expectation, error) {
+	search := rs.narrowSearch(ctx, r, table.OID)
+	if search == nil {
+		search, _ = plan.AllRows(table).Of(nil, nil)
 	}
-	x.StepsMax = 0 // Its table bounds it.
-	x.Expect, _, err = t.digest(ctx, t.state, &x)
-	return x, err
+	return rs.tx.expectation(ctx, rs.tx.state, r.plan, search)
+}
+
+// narrowSearch returns the plain comparisons by which a query restricts a table, or nil if these cannot be computed again.
+func (rs *readSet) narrowSearch(ctx context.Context, r *read, table uint32) *raftlog.Search {
+	t, p := rs.tx, r.plan
+	if p.ForPart != 0 || p.ForCall != 0 || r.query == nil {
+		return nil
+	}
+	st, err := t.PlanFor(ctx, p, &distribution.Facts{Searches: true})
+	if err != nil || st.Searches[table] == nil {
+		return nil
+	}
+	defer func(now *settings.State, began int64) { t.settings, t.began = now, began }(t.settings, t.began)
+	t.settings, t.began = r.settings, r.began
+	search, _ := st.Searches[table].Of(t.NewEnv(ctx, p.Catalog), r.params)
+	return search
 }

@@ -99,7 +99,7 @@ func (rs *readSet) sameSearches(ctx context.Context, r *read, newer *state) (boo
 			}
 			r.searches[oid] = &x
 		}
-		if digest, _, err := t.digest(ctx, newer, r.searches[oid]); err != nil || !bytes.Equal(digest, r.searches[oid].Expect) {
+		if digest, err := t.digest(ctx, newer, r.searches[oid]); err != nil || !bytes.Equal(digest, r.searches[oid].Expect) {
 			return false, err
 		}
 	}

@@ -38,7 +38,7 @@ var order = strings.Fields(`
 	sqlfsm/treewriter sqlfsm sqlfsm/databases locks archive/store archive
 
 	pgsql/plan/distribution pgsql/plan/tree pgsql/plan/typeconv pgsql/plan/lookup
-	pgsql/plan/emit pgsql/plan/deparse pgsql/plan/analyze pgsql/plan/ddl pgsql/plan/admin
+	pgsql/plan/deparse pgsql/plan/analyze pgsql/plan/ddl pgsql/plan/admin
 	pgsql/plan/explain pgsql/plan/planner pgsql/plan
 	sqlfsm/replay pgsql/plpgsql archive/restore
 

@@ -290,7 +290,7 @@ type Index struct {
 	Method           string      // "btree", "hash", ...
 	Inverted         bool        // Physical is a table (inverted.go)
 	Computed         bool        // its expressions and its predicate are hidden columns (computed.go)
-	StopsEarly       bool        // of a unique one: its AND and OR are written so that they do (emit.InPlainIndex)
+	StopsEarly       bool        // of a unique one: its expressions mean what they mean in a query (plan/format5.go)
 	Exact            bool        // of a unique or an excluding one: the keys that need it are under a types.Order.ExactCollation
 	Constraint       uint32      // the constraint that it backs, 0 none
 	Excludes         []types.OID // of an EXCLUDE constraint: the operator of each key

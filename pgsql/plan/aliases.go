@@ -2,14 +2,13 @@ package plan
 
 import (
 	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 )
 
 // What callers see of the rooms behind this one.
 type (
 	Options  = lookup.Options
-	Op       = emit.Op
+	Op       = ddl.Op
 	OnCommit = ddl.OnCommit
 )
 

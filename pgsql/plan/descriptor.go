@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/distribution"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 	queryplanner "polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/plan/tree"
@@ -98,7 +97,7 @@ func keyFormula(options lookup.Options, table *catalog.Relation, index *catalog.
 	s := a.analyzer.RelationScope(table)
 	x := a.analyzer.CatalogExpr(s, text)
 	if index.Immediate() && !index.StopsEarly {
-		x = emit.AsInPlainIndex(x)
+		x = asInPlainIndex(x, nil)
 	}
 	x = tree.Given(x, s.Items[0].Entry, func(i int) tree.Expr {
 		reads = append(reads, i)

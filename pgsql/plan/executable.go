@@ -73,7 +73,7 @@ const operatorBytes = 1 << 10
 
 // Bytes is about the memory of the statement's texts and plans.
 func (st *Statement) Bytes() int {
-	bytes := len(st.SQL) + len(st.RowSQL)
+	bytes := 0
 	for _, op := range st.Ops {
 		bytes += len(op.SQL)
 	}

@@ -15,8 +15,8 @@ type Locking struct {
 	Rival bool
 
 	// Of a query that reads one row of a table by its key:
-	RowSQL string // gives the columns of that row which the query reads, where it does nothing else
-	RowID  RowID  // is the rowid without a query, where that is the key
+	Row   *Search // finds the columns of that row which the query reads, where it does nothing else; it may be nil
+	RowID RowID   // is the rowid without a query, where that is the key
 }
 
 // LocksRows tells whether the statement has any such locks.

@@ -303,7 +303,7 @@ func (st *Statement) SamePart(other *Statement) bool {
 			reflect.DeepEqual(st.target.Columns, other.target.Columns) && reflect.DeepEqual(st.target.Triggers, other.target.Triggers) &&
 			slices.Equal(st.target.HiddenColumns(), other.target.HiddenColumns())
 	}
-	return st.SQL == other.SQL && st.about == other.about && slices.Equal(st.ReadsRelations, other.ReadsRelations) && reflect.DeepEqual(st.Ops, other.Ops)
+	return st.about == other.about && slices.Equal(st.ReadsRelations, other.ReadsRelations) && reflect.DeepEqual(st.Ops, other.Ops)
 }
 
 // checksAll tells whether a plan that checks some constraints does all that one with others would.

@@ -12,7 +12,6 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/explain"
 	"polyreme/pgsql/plan/lookup"
 	queryplanner "polyreme/pgsql/plan/planner"
@@ -68,9 +67,8 @@ type Statement struct {
 	Columns      []Column
 	// Unasked are the columns of a rule's SELECT, in a statement that has none. Only a simple query gets its rows.
 	Unasked []Column
-	SQL     string    // of the query of a constraint, which the log runs
-	Ops     []emit.Op // of DDL and TRUNCATE
-	Calls   []Call    // of functions, which run before it
+	Ops     []ddl.Op // of DDL and TRUNCATE
+	Calls   []Call   // of functions, which run before it
 	Notices []*pgerr.Error
 	Copy    *CopyPlan
 	Explain *ExplainPlan
@@ -93,8 +91,8 @@ type Statement struct {
 	// transaction may do.
 	Temporary bool
 
-	// Searches has for some tables a query of SQLite's for all rows that the statement may come to, if Options.Facts asks for that.
-	Searches map[uint32]string
+	// Searches has for some tables a Search for all rows that the statement may come to, if Options.Facts asks for that.
+	Searches map[uint32]*Search
 
 	about string // what a part that the executor runs is for (SamePart)
 

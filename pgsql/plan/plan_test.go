@@ -56,7 +56,7 @@ func describe(s *session, sql string) string {
 		}
 		b.WriteString("\n")
 	}
-	sqls := []string{st.SQL}
+	var sqls []string
 	for _, op := range st.Ops {
 		sqls = append(sqls, op.SQL)
 	}
@@ -106,7 +106,7 @@ func FuzzPlan(f *testing.F) {
 			}
 			return
 		}
-		texts := []string{st.SQL}
+		var texts []string
 		for _, op := range st.Ops {
 			texts = append(texts, op.SQL)
 		}

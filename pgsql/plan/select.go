@@ -1,14 +1,11 @@
 package plan
 
 import (
-	"slices"
-
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
@@ -31,7 +28,7 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	}
 	a.callFirst(st, q)
 	st.Bounded = tree.BoundedQuery(q)
-	a.rowText(st, q)
+	a.rowSearch(st, q)
 	if a.names.Found.Effects.Has(effect.Draws | effect.Notifies) {
 		// nextval() changes the database, and what pg_notify() sends goes through
 		// the log to all nodes: such a query is a write with rows.
@@ -42,8 +39,8 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	return st
 }
 
-// rowText gives a query that finds one row by its key the text by which the log reads that row, too.
-func (a planner) rowText(st *Statement, q *tree.Query) {
+// rowSearch gives a query that finds one row by its key the Search by which the log reads that row, too.
+func (a planner) rowSearch(st *Statement, q *tree.Query) {
 	if q.Op != ast.SetOpNone || q.Values != nil || !tree.BoundedFrom(q) || tree.HasQuery(q.Where) {
 		return
 	}
@@ -52,14 +49,10 @@ func (a planner) rowText(st *Statement, q *tree.Query) {
 		r.Gone != nil || r.Sample != nil || tree.HasQuery(r.Filter) || tree.SubLinks(q) != nil || tree.QueryContains(q, tree.IsVirtual) {
 		return
 	}
-	read := []tree.Expr{tree.NewInt(1, types.Int4OID)}
-	tree.WalkQuery(q, func(x tree.Expr) bool {
-		if v, ok := x.(*tree.Var); ok && v.Entry == r && (!r.Columns[v.Col].Hidden || r.Columns[v.Col].IsVersion()) && !slices.ContainsFunc(read, v.Same) {
-			read = append(read, v)
-		}
-		return true
-	})
-	st.RowSQL, st.RowID = emit.Row(&a.names.Common, r, tree.Behind(r.Filter, q.Where), read...), rowIDOf(r, q.Where)
+	st.RowID = rowIDOf(r, q.Where)
+	if search := a.search(r, q.Where, fieldsRead(q, r)); search.hasKey(a.names.Catalog) {
+		st.Row = search
+	}
 }
 
 // rowIDOf finds the one that a condition on a table asks for.

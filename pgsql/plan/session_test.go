@@ -10,8 +10,8 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/distribution"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -53,7 +53,7 @@ func newSession(t testing.TB) *session {
 		}
 	}
 	for _, op := range catalog.Genesis() {
-		if err := s.run(emit.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets}, nil, nil); err != nil {
+		if err := s.run(ddl.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets}, nil, nil); err != nil {
 			t.Fatalf("%s: %v", op.SQL, err)
 		}
 	}
@@ -68,29 +68,29 @@ func newSession(t testing.TB) *session {
 }
 
 func (s *session) query(sql string, params []types.Value, yield func([]types.Value) error) error {
-	return s.run(emit.Op{SQL: sql}, params, yield)
+	return s.run(ddl.Op{SQL: sql}, params, yield)
 }
 
 // run runs one SQLite statement, once for each set of parameters.
-func (s *session) run(op emit.Op, params []types.Value, yield func([]types.Value) error) error {
+func (s *session) run(op ddl.Op, params []types.Value, yield func([]types.Value) error) error {
 	var names []string
 	for _, name := range op.Params {
 		names = append(names, string(name.Bytes))
 	}
 	switch op.Step {
-	case emit.CheckNoKeys, emit.CheckKeys:
-		return s.conn.SetForeignKeys(op.Step == emit.CheckKeys)
-	case emit.DefineTable, emit.DropColumns:
+	case ddl.AddIndex:
+		return s.conn.AddEmptyIndex(op.SQL)
+	case ddl.DefineTable, ddl.DropColumns:
 		return s.conn.Define(names[0], op.SQL, names[1:]...)
-	case emit.DropTables:
+	case ddl.DropTables:
 		return s.conn.DropTables(names)
-	case emit.ClearTables:
+	case ddl.ClearTables:
 		return s.conn.Clear(names)
-	case emit.DropIndex:
+	case ddl.DropIndex:
 		return s.conn.DropIndex(names[0])
-	case emit.FillColumn, emit.StoreRows: // Only a node alters a table that has rows.
+	case ddl.FillColumn, ddl.StoreRows: // Only a node alters a table that has rows.
 		return nil
-	case emit.MakeUniqueIndex:
+	case ddl.MakeUniqueIndex:
 		op.Params = nil
 	}
 	stmt, err := s.conn.Prepare(op.SQL)
@@ -194,8 +194,8 @@ func (s *session) exec(sql string) string {
 	if st.Modify != nil {
 		s.t.Fatalf("only a node runs %s", sql)
 	} else if st.Executable {
-		run = func(_ emit.Op, _ []types.Value, yield func([]types.Value) error) error { return s.execute(sql, yield) }
-		ops = []emit.Op{{}}
+		run = func(_ ddl.Op, _ []types.Value, yield func([]types.Value) error) error { return s.execute(sql, yield) }
+		ops = []ddl.Op{{}}
 	}
 	var out strings.Builder
 	if len(st.Columns) > 0 {

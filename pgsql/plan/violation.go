@@ -7,8 +7,8 @@ import (
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -367,7 +367,7 @@ func (t *translation) indexKeyText(index *catalog.Index) (string, bool) {
 	values := make([]string, len(t.values))
 	for i, c := range index.Columns {
 		v := t.values[i]
-		if emit.StandsForNull(t.cat, index, i, v) {
+		if descriptor.StandsForNull(t.cat, index, i, v) {
 			v = types.Value{}
 		}
 		values[i] = t.valueText(c.Type, c.Typmod, v)

@@ -49,8 +49,8 @@ func (f *Filler) nextEntry(ctx context.Context, cat *catalog.Catalog, def *catal
 		Dependencies: []raftlog.Dependency{{Relation: table.OID, Version: raftlog.SchemaVersion(cat.VersionOf(table.OID))}},
 	}
 	for _, read := range p.ranges() {
-		op := read.Operation(raftlog.OpRecheck)
-		if op.Expect, _, err = r.Digest(&op); err != nil {
+		op := read.Operation()
+		if op.Expect, err = r.Digest(&op); err != nil {
 			return nil, err
 		}
 		e.Operations = append(e.Operations, op)

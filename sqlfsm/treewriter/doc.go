@@ -18,7 +18,7 @@
 //   - a row has another hash, or a new rowid is taken;
 //   - two rows have one unique key at its end;
 //   - a row that it has written lacks its parent then, or a key that it has taken away still has a child (foreign.go);
-//   - a range of a tree has another digest than the proposer has seen (ranges.go).
+//   - a range of a tree, or the rows that meet some comparisons, have another digest than the proposer has seen (ranges.go, expect.go).
 //
 // The caller has a savepoint, and undoes a refused entry.
 //

@@ -7,17 +7,24 @@ import (
 	"polyreme/sqlfsm/sqlite"
 )
 
-// Digest returns that of the raftlog.Ranges of an operation, in the state that a connection sees.
+// Digest returns that of an OpExpect or an OpRecheck, in the state that a connection sees.
 func Digest(conn *sqlite.Conn, op *raftlog.Operation) ([]byte, error) {
-	ranges, ok := raftlog.ParseRanges(op.Params)
-	if !ok {
-		return nil, errMalformed
-	}
 	trees, err := conn.BeginReading()
 	if err != nil {
 		return nil, err
 	}
 	defer trees.End(nil)
+	if op.Kind == raftlog.OpExpect {
+		return digestRows(conn, trees, op.Params)
+	}
+	return digestRanges(conn, trees, op.Params)
+}
+
+func digestRanges(conn *sqlite.Conn, trees storage.Snapshot, params []types.Value) ([]byte, error) {
+	ranges, ok := raftlog.ParseRanges(params)
+	if !ok {
+		return nil, errMalformed
+	}
 	content, err := openContent(conn, trees, &ranges)
 	digester := raftlog.NewDigester()
 	for i := 0; err == nil && i < len(ranges.List); i++ {

@@ -16,6 +16,6 @@
 //
 // # The entry
 //
-// Apply tests unique keys row by row. So the entry has the changes in the order in which they were made, in which each has found its keys
-// free (encode.go, entry.go).
+// The entry has the changes in the order in which they were made, as the change stream and format 7 need them (encode.go, entry.go). The keys that apply
+// cannot copy from the rows come last (keys.go).
 package changeset

@@ -64,7 +64,7 @@ func (s *Set) Operations(p Packing) ([]raftlog.Operation, error) {
 		}
 	}
 	for _, x := range s.Expected {
-		if err := w.put(x.Operation, &kind{settings: x.Settings}); err != nil {
+		if err := w.put(x.Operation, &kind{}); err != nil {
 			return nil, err
 		}
 	}
@@ -168,7 +168,7 @@ func (w *packer) switchKeys(off bool) {
 
 // put gives an operation of some kind its place.
 func (w *packer) put(op raftlog.Operation, k *kind) error {
-	if op.SQL != "" {
+	if op.Kind == raftlog.OpChangeRow {
 		w.switchSettings(k.settings, false)
 	}
 	op.Statement = w.shared

@@ -5,7 +5,6 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
@@ -19,7 +18,7 @@ type Set struct {
 	// Rows has those of replicated tables. It is nil before the first.
 	Rows       *writebuffer.Buffer
 	Statements []*Statement
-	// Expected are the queries that the log runs before all changes.
+	// Expected are the searches that the log makes before all changes.
 	Expected []Expectation
 	// Wrote has the tables whose rows the transaction may have changed, and Made the relations that it has created. A rollback leaves both.
 	Wrote, Made map[uint32]bool
@@ -59,12 +58,11 @@ type counters struct {
 	notifiedBytes, expectedBytes int64
 }
 
-// Expectation is a query that must give in the log what it has given on the state of the transaction, without its changes.
+// Expectation is a search that must find in the log what it has found on the state of the transaction, without its changes.
 type Expectation struct {
 	raftlog.Operation
-	Plan     *plans.Plan
-	Settings *settings.State
-	Tables   []uint32
+	Plan   *plans.Plan
+	Tables []uint32
 }
 
 // Close drops the rows.

@@ -7,7 +7,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
 	"polyreme/txn/plans"
@@ -15,7 +15,7 @@ import (
 
 // planned is a statement of one operation that uses relations at versions.
 func planned(kind plan.Kind, used ...raftlog.Dependency) *plans.Plan {
-	return &plans.Plan{Statement: &plan.Statement{Kind: kind, Ops: []emit.Op{{SQL: "write"}}}, Used: used}
+	return &plans.Plan{Statement: &plan.Statement{Kind: kind, Ops: []ddl.Op{{SQL: "write"}}}, Used: used}
 }
 
 // What follows from statements that are undone does not count any more, but their numbers are not given again.

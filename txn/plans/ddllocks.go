@@ -380,8 +380,8 @@ func (p *Plan) NameTaken(err error) error {
 	return e
 }
 
-// ddl is how a kind of statement locks.
-type ddl struct {
+// ddlLocks is how a kind of statement locks.
+type ddlLocks struct {
 	names  []lockedName
 	mode   locks.Mode // of a relation whose definition changes
 	others locks.Mode // of one that only gets a new version
@@ -395,9 +395,9 @@ type lockedName struct {
 	referring locks.Mode // of the tables whose foreign keys refer to it
 }
 
-func ddlOf(stmt ast.Stmt) ddl {
-	on := func(rel *ast.RangeVar, m locks.Mode) ddl {
-		return ddl{names: []lockedName{{rel: rel, mode: m}}, mode: m, others: locks.AccessShare}
+func ddlOf(stmt ast.Stmt) ddlLocks {
+	on := func(rel *ast.RangeVar, m locks.Mode) ddlLocks {
+		return ddlLocks{names: []lockedName{{rel: rel, mode: m}}, mode: m, others: locks.AccessShare}
 	}
 	unless := func(weaker bool, weak, strong locks.Mode) locks.Mode {
 		if weaker {
@@ -411,12 +411,12 @@ func ddlOf(stmt ast.Stmt) ddl {
 	case *ast.IndexStmt:
 		return on(s.Rel, unless(s.Concurrently, locks.ShareUpdateExclusive, locks.Share))
 	case *ast.RecomputeStmt:
-		return ddl{mode: locks.Share, others: locks.Share}
+		return ddlLocks{mode: locks.Share, others: locks.Share}
 	case *ast.DropStmt:
 		mode := unless(s.Concurrently, locks.ShareUpdateExclusive, locks.AccessExclusive)
-		return ddl{mode: mode, others: locks.AccessShare, onAllNamed: s.Object == ast.ObjectTable}
+		return ddlLocks{mode: mode, others: locks.AccessShare, onAllNamed: s.Object == ast.ObjectTable}
 	case *ast.TruncateStmt:
-		return ddl{mode: locks.AccessExclusive, others: locks.AccessShare, onAllNamed: true}
+		return ddlLocks{mode: locks.AccessExclusive, others: locks.AccessShare, onAllNamed: true}
 	case *ast.RefreshMatViewStmt:
 		return on(s.Rel, unless(s.Concurrently, locks.Exclusive, locks.AccessExclusive))
 	case *ast.RenameStmt:
@@ -436,11 +436,11 @@ func ddlOf(stmt ast.Stmt) ddl {
 		}
 		return d
 	case *ast.CommentStmt:
-		return ddl{mode: locks.ShareUpdateExclusive, others: locks.ShareUpdateExclusive}
+		return ddlLocks{mode: locks.ShareUpdateExclusive, others: locks.ShareUpdateExclusive}
 	case *ast.GrantStmt:
 		return on(nil, locks.AccessShare)
 	case *ast.AlterDomainStmt: // it reads the columns that have the domain
-		return ddl{mode: locks.Share, others: locks.Share}
+		return ddlLocks{mode: locks.Share, others: locks.Share}
 	}
 	return on(nil, locks.AccessExclusive)
 }
@@ -449,8 +449,8 @@ func ddlOf(stmt ast.Stmt) ddl {
 var viewOptions = []string{"check_option", "security_barrier", "security_invoker"}
 
 // alterTable follows AlterTableGetLockLevel in PostgreSQL's tablecmds.c.
-func alterTable(s *ast.AlterTableStmt) ddl {
-	d := ddl{mode: locks.ShareUpdateExclusive, others: locks.AccessShare}
+func alterTable(s *ast.AlterTableStmt) ddlLocks {
+	d := ddlLocks{mode: locks.ShareUpdateExclusive, others: locks.AccessShare}
 	var others []lockedName
 	for _, c := range s.Cmds {
 		m := locks.AccessExclusive
@@ -491,7 +491,7 @@ func alterTable(s *ast.AlterTableStmt) ddl {
 }
 
 // modeFor is the lock of a relation that the statement gives a new version.
-func (d ddl) modeFor(was *catalog.Relation, before, after *catalog.Catalog) locks.Mode {
+func (d ddlLocks) modeFor(was *catalog.Relation, before, after *catalog.Catalog) locks.Mode {
 	is := after.RelationByOID(was.OID)
 	referring := len(after.ReferencingForeignKeys(was.OID)) - len(before.ReferencingForeignKeys(was.OID))
 	switch {

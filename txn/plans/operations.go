@@ -3,17 +3,17 @@ package plans
 import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 )
 
 // steps are the log's kinds of a plan's steps.
 var steps = [...]raftlog.OpKind{
-	emit.RunSQL: raftlog.OpExec, emit.CheckNoKeys: raftlog.OpUncheck, emit.CheckKeys: raftlog.OpCheck,
-	emit.DefineTable: raftlog.OpDefineTable, emit.DropTables: raftlog.OpDropTables, emit.MakeUniqueIndex: raftlog.OpUniqueIndex,
-	emit.StoreRows: raftlog.OpChangeRow, emit.DropColumns: raftlog.OpDropColumns, emit.FillColumn: raftlog.OpFillColumn,
-	emit.ClearTables: raftlog.OpClearTables, emit.DropIndex: raftlog.OpDropIndex, emit.AddIndex: raftlog.OpAddIndex,
+	ddl.RunSQL:      raftlog.OpExec,
+	ddl.DefineTable: raftlog.OpDefineTable, ddl.DropTables: raftlog.OpDropTables, ddl.MakeUniqueIndex: raftlog.OpUniqueIndex,
+	ddl.StoreRows: raftlog.OpChangeRow, ddl.DropColumns: raftlog.OpDropColumns, ddl.FillColumn: raftlog.OpFillColumn,
+	ddl.ClearTables: raftlog.OpClearTables, ddl.DropIndex: raftlog.OpDropIndex, ddl.AddIndex: raftlog.OpAddIndex,
 }
 
 // AppendOperations appends the operations of DDL or TRUNCATE, as the log has them. given are the
@@ -24,7 +24,7 @@ func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types
 		op := &st.Ops[i]
 		params := op.Params
 		switch {
-		case params != nil || op.Step != emit.RunSQL:
+		case params != nil || op.Step != ddl.RunSQL:
 		case st.Fill != nil: // the results of calls are not for the log
 			params = given[:len(st.Params)]
 		default:
@@ -42,15 +42,6 @@ func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types
 		}
 	}
 	return dst
-}
-
-// Validated is a query of the statement that the log makes again: what it gives must be what
-// the client was shown.
-func (p *Plan) Validated(sql string, params []types.Value) raftlog.Operation {
-	return raftlog.Operation{
-		Kind: raftlog.OpExec, SQL: sql, Params: params, Read: true,
-		Sequences: p.Effects.Has(effect.SequenceRows), StepsMax: stepsFor(sql),
-	}
 }
 
 // stepsFor is how many steps of SQLite's machine a text may take by its length alone.

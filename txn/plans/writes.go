@@ -8,7 +8,7 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -18,7 +18,7 @@ import (
 
 // ReadsOneRow tells whether a query finds one row by its key, and the log can read that row again.
 func (p *Plan) ReadsOneRow() bool {
-	return p.Kind == plan.Read && p.Bounded && p.RowSQL != "" && p.Effects == effect.Reads
+	return p.Kind == plan.Read && p.Bounded && p.Row != nil && p.Effects == effect.Reads
 }
 
 // optimisticLocks returns the weak locks that stand for those of all rows and keys which one part of a write may need.
@@ -172,7 +172,7 @@ func (p *Plan) GoesOverRows() bool {
 
 // NeedsRows tells whether the client's node has to read or compute rows for such a statement.
 func (p *Plan) NeedsRows() bool {
-	indexesRows := func(op emit.Op) bool {
+	indexesRows := func(op ddl.Op) bool {
 		return op.Index != 0 && p.NewCatalog.Index(op.Index) != nil && p.Catalog.RelationByOID(p.NewCatalog.Index(op.Index).Table) != nil
 	}
 	return p.Fill != nil || p.Work.Keys != nil || p.Work.LargeObjects != nil || slices.ContainsFunc(p.Ops, indexesRows) ||

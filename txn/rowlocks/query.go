@@ -3,7 +3,6 @@ package rowlocks
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
@@ -69,38 +68,30 @@ const (
 	WithVersion Compared = true
 )
 
-// Checks returns the operations by which the log finds that locked rows are not what they were, and their tables.
-func Checks(format raftlog.Version, p *plans.Plan, cat *catalog.Catalog, items []locks.Item, what Compared) (checks []raftlog.Operation, tables []uint32) {
+// Checks returns the searches by which the log finds that locked rows are not what they were.
+func Checks(cat *catalog.Catalog, items []locks.Item, what Compared) (checks []raftlog.Search) {
 	items = slices.DeleteFunc(slices.Clone(items), func(it locks.Item) bool { return cat.RelationByOID(it.Key.Relation) == nil })
 	group := func(a, b locks.Item) int {
 		return cmp.Or(cmp.Compare(a.Key.Relation, b.Key.Relation), cmp.Compare(min(a.Mode, locks.ForShare), min(b.Mode, locks.ForShare)))
 	}
 	slices.SortFunc(items, func(a, b locks.Item) int { return cmp.Or(group(a, b), cmp.Compare(a.Key.Row, b.Key.Row)) })
 	items = slices.Compact(items)
-	var all []raftlog.Ranges
 	for i, it := range items {
 		if i == 0 || group(items[i-1], it) != 0 {
 			table := cat.RelationByOID(it.Key.Relation)
-			all, tables = append(all, raftlog.Ranges{Tree: table.Physical, Fields: compared(table, it.Mode, what)}), append(tables, table.OID)
+			checks = append(checks, raftlog.Search{Table: table.Physical, Fields: compared(table, it.Mode, what), Terms: []raftlog.Comparison{{Field: table.RowID, Operator: "="}}})
 		}
-		last, rowid := &all[len(all)-1], []types.Value{types.IntValue(it.Key.Row)}
-		last.List = append(last.List, raftlog.Range{From: rowid, To: rowid})
+		rowids := &checks[len(checks)-1].Terms[0]
+		rowids.Values = append(rowids.Values, types.IntValue(it.Key.Row))
 	}
-	for _, rows := range all {
-		if format.Has(raftlog.TreeWrites) {
-			checks = append(checks, rows.Operation(raftlog.OpExpect))
-		} else {
-			checks = append(checks, checkInFormat7(p, rows))
-		}
-	}
-	return checks, tables
+	return checks
 }
 
 // compared returns the fields of a row that have to stay the same under a lock.
-func compared(r *catalog.Relation, mode locks.Mode, what Compared) (fields []string) {
-	table := descriptor.NewTable(r)
+func compared(r *catalog.Relation, mode locks.Mode, what Compared) []string {
+	table, fields := descriptor.NewTable(r), []string{r.RowID}
 	for _, field := range table.Fields[:table.Columns] {
-		if mode != locks.ForKeyShare || field.Key && what == ValuesOnly {
+		if field.Name != r.RowID && (mode != locks.ForKeyShare || field.Key && what == ValuesOnly) {
 			fields = append(fields, field.Name)
 		}
 	}
@@ -108,13 +99,4 @@ func compared(r *catalog.Relation, mode locks.Mode, what Compared) (fields []str
 		fields = append(fields, catalog.VersionColumn)
 	}
 	return fields
-}
-
-// checkInFormat7 returns a query for some single rows.
-func checkInFormat7(p *plans.Plan, rows raftlog.Ranges) raftlog.Operation {
-	check := p.Validated("SELECT "+strings.Join(append(rows.Fields, "1"), ", ")+" FROM "+rows.Tree+" WHERE rowid = ?1", nil)
-	for _, row := range rows.List {
-		check.Params, check.Sets = append(check.Params, row.From[0]), check.Sets+1
-	}
-	return check
 }

@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
@@ -321,11 +320,11 @@ func (t *alteration) dropColumn(cmd *ast.AlterTableCmd) {
 // this one had lost the key but still had the column, which no stored table can.
 func (t *alteration) dropRowID(c *catalog.Column) {
 	dropped := textValues(c.Physical)
-	t.native = slices.DeleteFunc(t.native, func(op emit.Op) bool {
-		if op.Step == emit.DropColumns {
+	t.native = slices.DeleteFunc(t.native, func(op Op) bool {
+		if op.Step == DropColumns {
 			dropped = append(dropped, op.Params[1:]...)
 		}
-		return op.Step == emit.DropColumns || op.Step == emit.DefineTable
+		return op.Step == DropColumns || op.Step == DefineTable
 	})
 	t.native = append(t.native, withoutColumns(t.defineOp(t.r, t.r.Physical), dropped))
 }
@@ -424,9 +423,8 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 		}
 		t.fail(-1, pgerr.New(pgerr.DatatypeMismatch, "%s cannot be cast automatically to type %s", what, t.names.TypeText(oid)).WithHint("%s", hint))
 	}
-	value, _ := emit.Bare(&t.names.Common, s.Items[0].Entry, y, emit.InColumn)
 	t.values[c.Num] = rowValue{s.Items[0].Entry, y}
-	keeps := value == c.Physical || t.keepsValues(y, c.Num)
+	keeps := keepsBytes(y, c.Num) || t.keepsValues(y, c.Num)
 	if !t.keepsValues(y, c.Num) || types.ByOID(oid).Len != types.ByOID(c.Type).Len {
 		t.rewrites |= rewritesColumn
 	}

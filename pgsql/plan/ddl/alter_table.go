@@ -7,7 +7,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -66,7 +65,7 @@ type alteration struct {
 	old    *catalog.Relation // as it was
 	r      *catalog.Relation // as it will be
 	tests  []rowTest         // that its actions ask of the rows
-	native []emit.Op         // the statements that change the stored table in place
+	native []Op              // the statements that change the stored table in place
 	again  bool              // a rebuild is needed
 	quiet  bool              // what CASCADE drops is told by another
 	only   bool              // the statement names it with ONLY
@@ -345,7 +344,7 @@ func (t *alteration) confine(message string) {
 // define gives the stored table the definition that it has by now.
 func (t *alteration) define() {
 	op := t.defineOp(t.r, t.r.Physical)
-	if last := len(t.native) - 1; last >= 0 && t.native[last].Step == emit.DefineTable {
+	if last := len(t.native) - 1; last >= 0 && t.native[last].Step == DefineTable {
 		t.native = t.native[:last]
 	}
 	t.native = append(t.native, op)

@@ -6,7 +6,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/deparse"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgwire/pgerr"
@@ -15,7 +14,7 @@ import (
 // Change is what a statement about the schema does.
 type Change struct {
 	Catalog   *catalog.Catalog // after it; nil where the schema stays as it is
-	Ops       []emit.Op
+	Ops       []Op
 	Changed   []uint32 // relations and schemas
 	Rewrites  []catalog.Rewrite
 	Refiled   []uint32                  // tables that PostgreSQL would rewrite
@@ -76,7 +75,7 @@ func (d *Planner) Finish() *Change {
 }
 
 // catalogOps ends the edit, and returns the operations that write its rows.
-func (d *Planner) catalogOps() (ops []emit.Op) {
+func (d *Planner) catalogOps() (ops []Op) {
 	for _, op := range d.Edit.Operations() {
 		ops = append(ops, opOf(op))
 		ops[len(ops)-1].OfEdit = true

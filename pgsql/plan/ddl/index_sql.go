@@ -5,7 +5,6 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/descriptor"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -70,7 +69,7 @@ func (d *Planner) checkNearest(i *catalog.Index) {
 }
 
 // dropIndexOps drops what SQLite has of an index.
-func (d *Planner) dropIndexOps(i *catalog.Index) []emit.Op {
+func (d *Planner) dropIndexOps(i *catalog.Index) []Op {
 	ops := d.dropEntriesOps(i)
 	for _, h := range i.HiddenColumns() {
 		ops = append(ops, dropColumnOp(catalog.TablePhysical(i.Table), h.Physical))
@@ -78,15 +77,15 @@ func (d *Planner) dropIndexOps(i *catalog.Index) []emit.Op {
 	return ops
 }
 
-func (d *Planner) dropEntriesOps(i *catalog.Index) []emit.Op {
+func (d *Planner) dropEntriesOps(i *catalog.Index) []Op {
 	switch {
 	case i.Physical == "":
 		return nil
 	case !i.Inverted:
-		return []emit.Op{{Step: emit.DropIndex, Params: textValues(i.Physical)}}
+		return []Op{{Step: DropIndex, Params: textValues(i.Physical)}}
 	}
 	drop := "DROP TRIGGER IF EXISTS " + i.Physical // Up to format 7, triggers kept the postings.
-	return []emit.Op{{SQL: drop + "i"}, {SQL: drop + "u"}, {SQL: drop + "d"}, {Step: emit.DropTables, Params: []types.Value{types.TextValue(i.Physical)}}}
+	return []Op{{SQL: drop + "i"}, {SQL: drop + "u"}, {SQL: drop + "d"}, {Step: DropTables, Params: []types.Value{types.TextValue(i.Physical)}}}
 }
 
 // buildAgain gives an index all its entries anew.

@@ -155,7 +155,7 @@ func (d *Planner) inPartitionKey(r *catalog.Relation, c *catalog.Column) bool {
 func (d *Planner) refuseCalls(x tree.Expr) {
 	tree.Walk(x, func(y tree.Expr) bool {
 		if f, ok := y.(*tree.Call); ok && f.Fn.Called() && f.Body == nil {
-			d.fail(-1, pgerr.Unsupported("function %s is not supported in a partition key", f.Fn.Name).
+			d.fail(-1, pgerr.Unsupported("function %s is not supported as the hash of a partition key", f.Fn.Name).
 				WithHint("A function in SQL whose body is one SELECT without tables can be used there."))
 		}
 		return true

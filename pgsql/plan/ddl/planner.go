@@ -4,7 +4,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgwire/pgerr"
 )
@@ -16,7 +15,7 @@ type Planner struct {
 	names    *lookup.Names // the analyzer's
 
 	Edit         *catalog.Edit
-	ops          []emit.Op
+	ops          []Op
 	onCommit     *OnCommit
 	altered      []*alteration           // tables whose rows have yet to follow the catalog
 	rekeyed      []catalog.ForeignKeyRef // one of whose columns gets other values

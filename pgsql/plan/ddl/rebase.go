@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/deparse"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -21,7 +20,7 @@ import (
 // views have the names of schemas, and indexes have the results of functions.
 
 // Rebase returns the edit and the operations of a change for the planner's catalog. others are the objects that other transactions have changed.
-func (d *Planner) Rebase(edit *catalog.Edit, ops []emit.Op, others []uint32) (_ *catalog.Edit, _ []emit.Op, err error) {
+func (d *Planner) Rebase(edit *catalog.Edit, ops []Op, others []uint32) (_ *catalog.Edit, _ []Op, err error) {
 	if d.Edit, err = edit.Rebase(d.names.Catalog); err != nil {
 		return nil, nil, err
 	}
@@ -44,17 +43,17 @@ func (d *Planner) Rebase(edit *catalog.Edit, ops []emit.Op, others []uint32) (_ 
 	return d.Edit, append(ops, d.ops...), nil
 }
 
-func isCatalogOp(op emit.Op) bool { return op.OfEdit }
+func isCatalogOp(op Op) bool { return op.OfEdit }
 
 // fits tells whether operations that were made for one definition of a table are right for another. Others may only have added indexes, and
 // only to a table that is not emptied or made anew.
-func fits(ops []emit.Op, was, is *catalog.Relation) bool {
+func fits(ops []Op, was, is *catalog.Relation) bool {
 	if was == is || was == nil || !was.Stored() {
 		return true
 	}
 	gone := func(i *catalog.Index) bool { return is.IndexByOID(i.OID) == nil }
-	replaces := func(op emit.Op) bool {
-		return op.Step == emit.DropTables || op.Step == emit.ClearTables
+	replaces := func(op Op) bool {
+		return op.Step == DropTables || op.Step == ClearTables
 	}
 	stored := func(a, b *catalog.Column) bool {
 		return a.Physical == b.Physical && a.Type == b.Type && a.Collation == b.Collation

@@ -7,7 +7,6 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/descriptor"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -188,7 +187,7 @@ func (t *alteration) rebuild() {
 	t.r.Versioned = true
 	name, bare := Rewritten(t.r), lenient(t.r)
 	bare.Constraints = nil
-	t.add(emit.Op{SQL: t.tableSQL(bare, name)})
+	t.add(Op{SQL: t.tableSQL(bare, name)})
 	t.add(t.copyOp(name))
 	t.dropTables(t.old.StoredTables())
 	t.add(t.defineOp(t.r, name))
@@ -216,12 +215,12 @@ func onlyValid(r *catalog.Relation) *catalog.Relation {
 
 // copyOp stores the new rows: their rowids, unless a field has these, and all fields. The sweep of a session's temporary objects has no
 // client that could read the rows, and computes nothing but the removal of a field. So there the log copies them.
-func (t *alteration) copyOp(name string) emit.Op {
+func (t *alteration) copyOp(name string) Op {
 	into := descriptor.NewTable(t.r).Names
 	from := slices.Clone(into)
 	for i, c := range t.r.LiveColumns() {
 		if v := t.values[c.Num]; v.x != nil && t.unattended {
-			from[i], _ = emit.Bare(&t.names.Common, v.over, v.x, emit.InColumn)
+			from[i] = reshapingSQL(v.x, c.Physical)
 		}
 	}
 	from[len(from)-1] = builtin.NewVersion + "()"
@@ -230,7 +229,7 @@ func (t *alteration) copyOp(name string) emit.Op {
 	}
 	insert := "INSERT INTO " + name + " (" + strings.Join(into, ", ") + ") "
 	if t.unattended {
-		return emit.Op{SQL: insert + "SELECT " + strings.Join(from, ", ") + " FROM " + t.old.Physical, Verb: emit.VerbFirst, Builds: t.r.Physical}
+		return Op{SQL: insert + "SELECT " + strings.Join(from, ", ") + " FROM " + t.old.Physical, Verb: VerbFirst, Builds: t.r.Physical}
 	}
-	return emit.Op{Step: emit.StoreRows, SQL: insert + "VALUES (?" + strings.Repeat(", ?", len(into)-1) + ")", Table: name, Verb: emit.VerbFirst}
+	return Op{Step: StoreRows, SQL: insert + "VALUES (?" + strings.Repeat(", ?", len(into)-1) + ")", Table: name, Verb: VerbFirst}
 }

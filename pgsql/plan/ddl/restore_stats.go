@@ -6,7 +6,6 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
 )
 
@@ -25,7 +24,7 @@ func (d *Planner) RestoreStats(s *ast.RestoreStatsStmt) *Change {
 	}
 	key := []types.Value{types.IntValue(int64(s.Relation)), types.IntValue(int64(s.Column)), types.BoolValue(s.Inherited)}
 	adds := s.Column != 0 && !s.Clears
-	first := emit.Op{SQL: addStatistic, Params: append(slices.Clip(key), types.BoolValue(adds))}
+	first := Op{SQL: addStatistic, Params: append(slices.Clip(key), types.BoolValue(adds))}
 	if adds {
 		first.Rows = &catalog.RowChange{Table: "pg_statistic", Action: catalog.Insert, Where: statisticKey}
 	}

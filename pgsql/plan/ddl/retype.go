@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/plan/tree"
@@ -72,4 +73,17 @@ func (t *alteration) currentName(key catalog.IndexColumn) string {
 	written, err := parse.ParseExpr(key.Expr)
 	t.names.Check(-1, err)
 	return keyName(written, t.storedValue(t.r, key.Expr).x)
+}
+
+// keepsBytes tells whether x is a column under casts that change nothing of what is stored here, as from integer to bigint.
+func keepsBytes(x tree.Expr, num int16) bool {
+	switch x := x.(type) {
+	case *tree.Var:
+		return x.Entry.Columns[x.Col].Num == num
+	case *tree.Cast:
+		const value = "value"
+		cast, _ := builtin.CastSQL(x.X.Type(), x.OID, x.Typmod, x.Explicit, value)
+		return (!x.Run || cast == value) && keepsBytes(x.X, num)
+	}
+	return false
 }

@@ -1,8 +1,10 @@
 package ddl
 
 import (
+	"encoding/hex"
 	"fmt"
 	"slices"
+	"strings"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/analyze"
@@ -197,4 +199,14 @@ func analyzed(c *catalog.Catalog, text func(*analyze.Analyzer)) (err error) {
 	defer lookup.Recover(&err)
 	text(analyze.New("", lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}, analyze.CatalogText))
 	return nil
+}
+
+// reshapingSQL returns SQLite's text for what reshapeColumn has made of a column.
+func reshapingSQL(x tree.Expr, column string) string {
+	call, ok := x.(*tree.Template)
+	if !ok {
+		return column
+	}
+	fields := "x'" + hex.EncodeToString(call.Args[1].(*tree.Const).Val.Bytes) + "'"
+	return strings.NewReplacer("$1", reshapingSQL(call.Args[0], column), "$2", fields).Replace(call.SQL)
 }

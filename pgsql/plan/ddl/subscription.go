@@ -6,7 +6,6 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -73,7 +72,7 @@ func (p *subscribing) create() *Change {
 	p.setTables()
 	c := p.Finish()
 	for _, sql := range catalog.OriginTablesSQL {
-		c.Ops = slices.Insert(c.Ops, 0, emit.Op{SQL: sql})
+		c.Ops = slices.Insert(c.Ops, 0, Op{SQL: sql})
 	}
 	return c
 }

@@ -6,7 +6,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgwire/pgerr"
 )
@@ -171,7 +170,7 @@ func (d *Planner) EndTransaction(drop, empty []uint32, dirty func(uint32) bool) 
 		if d.names.Does(effect.Deletes); r.IsLocal() {
 			c.empty(r)
 		} else {
-			c.Ops = append(c.Ops, emit.Op{Step: emit.ClearTables, Params: textValues(r.StoredTables()...)})
+			c.Ops = append(c.Ops, Op{Step: ClearTables, Params: textValues(r.StoredTables()...)})
 		}
 	}
 	if gone := d.temporaryTables(drop); len(gone) > 0 {

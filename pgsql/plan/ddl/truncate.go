@@ -4,7 +4,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -76,13 +75,13 @@ func (c *Change) empty(tables ...*catalog.Relation) {
 	for _, r := range tables {
 		names = append(names, r.StoredTables()...)
 	}
-	c.Ops = append(c.Ops, emit.Op{Step: emit.ClearTables, Params: textValues(names...)})
+	c.Ops = append(c.Ops, Op{Step: ClearTables, Params: textValues(names...)})
 	c.Work.Emptied = append(c.Work.Emptied, tables...)
 }
 
 // showTruncation gives tables another relfilenode, by which older snapshots know that their rows are gone. A plan may run
 // many times, so it cannot have new OIDs for that. With a large odd step no number comes twice in 2^32 times.
-func (d *Planner) showTruncation(tables []*catalog.Relation) []emit.Op {
+func (d *Planner) showTruncation(tables []*catalog.Relation) []Op {
 	const step = 2654435761
 	var shared []uint32
 	for _, r := range tables {
@@ -94,8 +93,8 @@ func (d *Planner) showTruncation(tables []*catalog.Relation) []emit.Op {
 }
 
 // restartSequence sets a sequence back to its start.
-func restartSequence(seq *catalog.Relation) emit.Op {
-	return emit.Op{
+func restartSequence(seq *catalog.Relation) Op {
+	return Op{
 		SQL:    "UPDATE polyreme_sequence SET last_value = ?2, is_called = 0 WHERE oid = ?1",
 		Params: []types.Value{types.IntValue(int64(seq.OID)), types.IntValue(seq.Sequence.Start)},
 	}

@@ -5,7 +5,6 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
 )
 
@@ -59,15 +58,15 @@ func (d *Planner) renumber(relations ...uint32) {
 }
 
 // advanceFilenodes adds a step to the relfilenode of some relations. One without rows of its own has no such number.
-func advanceFilenodes(step int64, relations []uint32) []emit.Op {
+func advanceFilenodes(step int64, relations []uint32) []Op {
 	if len(relations) == 0 {
 		return nil
 	}
-	op := emit.Op{SQL: "UPDATE pg_class SET relfilenode = (relfilenode + ?1) % 4294967296 WHERE oid = ?2 AND relfilenode <> 0", Sets: len(relations), Rows: filenodeStep}
+	op := Op{SQL: "UPDATE pg_class SET relfilenode = (relfilenode + ?1) % 4294967296 WHERE oid = ?2 AND relfilenode <> 0", Sets: len(relations), Rows: filenodeStep}
 	for _, oid := range relations {
 		op.Params = append(op.Params, types.IntValue(step), types.IntValue(int64(oid)))
 	}
-	return []emit.Op{op}
+	return []Op{op}
 }
 
 var filenodeStep = &catalog.RowChange{

@@ -12,7 +12,6 @@ type Common struct {
 	Configures bool      // it calls set_config, so a setting is no constant to it
 	Entries    []*Entry  // by their numbers, from 1
 	Params     int       // $1 to $n
-	Binding    Binding   // of the part of the statement that is being written for SQLite, nil where it has no parts
 	Prunings   []Pruning // of the entries with descendants that are read or written
 	// Stored reads an expression that the catalog has of a table as one over an entry, which is for
 	// that table or for one that it descends from.

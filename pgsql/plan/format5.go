@@ -1,4 +1,4 @@
-package emit
+package plan
 
 import (
 	"slices"
@@ -8,7 +8,7 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// What format 5 has written otherwise into a unique index (InPlainIndex). Such an index has its keys by that text until it is built anew.
+// What format 5 has computed otherwise for a unique index. One that lacks catalog.Index.StopsEarly has its keys in that way until it is built anew.
 
 // format5Templates are those of functions that now get the type of a row, too.
 var format5Templates = map[string]string{
@@ -29,10 +29,7 @@ func choiceByBytes(x *tree.Template) tree.Expr {
 	return plain
 }
 
-// AsInPlainIndex returns an expression by which the executor computes what SQLite computes for x in that place.
-func AsInPlainIndex(x tree.Expr) tree.Expr { return asInPlainIndex(x, nil) }
-
-// asInPlainIndex does so within the body of a call with some arguments.
+// asInPlainIndex returns an expression that computes such a key for x, which may be within the body of a call with some arguments.
 func asInPlainIndex(x tree.Expr, args []tree.Expr) tree.Expr {
 	return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
 		switch y := y.(type) {
@@ -64,4 +61,13 @@ func asInPlainIndex(x tree.Expr, args []tree.Expr) tree.Expr {
 		}
 		return nil
 	})
+}
+
+// givenAsRow tells whether x is an argument for which the call has a row whose fields are known.
+func givenAsRow(x tree.Expr, args []tree.Expr) bool {
+	if arg, ok := x.(*tree.Argument); ok && arg.Field == 0 {
+		_, ok = args[arg.Num-1].(*tree.Row)
+		return ok
+	}
+	return false
 }

@@ -1,4 +1,4 @@
-package emit
+package ddl
 
 import (
 	"polyreme/pgsql/catalog"
@@ -12,8 +12,6 @@ type Step uint8
 // Steps.
 const (
 	RunSQL          Step = iota
-	CheckNoKeys          // foreign keys are not checked, and do not act, until CheckKeys
-	CheckKeys            // they are again
 	DefineTable          // the table Params[0] gets the definition SQL, and keeps its rows
 	DropTables           // the tables Params go
 	MakeUniqueIndex      // by SQL, CREATE UNIQUE INDEX
