@@ -94,7 +94,7 @@ const (
 	OpSettleXact     // the transaction with the id Params[0] (INTEGER) was aborted, unless it is decided
 	OpSkipped        // stands for an entry that an operator has taken out; Params[0] (TEXT) is the Digest of its batch
 	OpCheckSkipped   // this is what was skipped: TEXT lines of index and digest; who has others is another database
-	OpDigest         // digest rows, to compare nodes: TEXT table, INTEGER rowid that they come after, most rows, most bytes
+	OpDigest         // digest rows, to compare nodes: TEXT table, INTEGER rowid (of an index BLOB entry) that they come after, most rows, most bytes
 	OpRaiseVersion   // the version Params[0] (INTEGER) is in force from now on, unless a later one is
 	OpFinishPrepared // the prepared transaction Params[0] (TEXT) commits if Params[1] (INTEGER), and goes
 	OpCompact        // each node packs the tables Params (TEXT) and shortens its file, in its own time
@@ -170,6 +170,9 @@ const (
 	// NULL for a deleted row, and two BLOBs with the values of the old and the new key.
 	OpCatchUpKeys
 	OpUnfilled // the inverted index Params[0] may lack the rows from the rowid Params[1] (INTEGER) on, or with NULL none
+	// OpUnclaimed names the tables Params (INTEGER), in which the transaction has given keys of an EXCLUDE constraint or a deferrable key without
+	// claiming them. It does not go together with another writer of such a table if one of the two is prepared.
+	OpUnclaimed
 	opStepEnd
 )
 
@@ -190,6 +193,7 @@ var kindNames = map[OpKind]string{
 	OpSlot: "replication slots", OpMessage: "emit a message", OpOrigin: "replication origin",
 	OpWrite: "write", OpExpect: "expect rows as found", OpRecheck: "expect keys as checked", OpDraw: "draw from a sequence", OpSetValue: "set a sequence",
 	OpNotify: "notify", OpAddIndex: "add an index", OpCatchUpKeys: "replace keys of an index", OpUnfilled: "note how far an index is filled",
+	OpUnclaimed: "note unclaimed keys",
 }
 
 // String says what the kind does.

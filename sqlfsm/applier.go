@@ -444,6 +444,9 @@ func (a *applier) executeEntry(e *raftlog.Entry) (raftlog.Result, error) {
 	if broken, err := a.written.broken(a.writer.conn, e.Unchanged); err != nil || broken >= 0 {
 		return raftlog.Result{Status: raftlog.Outdated, Statement: broken}, err
 	}
+	if p := a.prepared.mayExclude(e); p != nil {
+		return heldBy(p), nil
+	}
 	if last := len(e.Operations) - 1; last >= 0 && e.Operations[last].Kind == raftlog.OpPrepare {
 		params := e.Operations[last].Params
 		e.Operations = e.Operations[:last]

@@ -59,6 +59,8 @@ func (x *executor) other(op *raftlog.Operation) error {
 		return x.addIndex(op)
 	case raftlog.OpCatchUpKeys:
 		return x.catchUpKeys(op)
+	case raftlog.OpUnclaimed: // It matters only beside prepared transactions.
+		return nil
 	case raftlog.OpUnfilled:
 		return x.trees.SetUnfilled(op.Params)
 	case raftlog.OpMessage:

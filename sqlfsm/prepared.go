@@ -15,6 +15,8 @@ import (
 // which others wait at their statements. That it can commit later does not rest on them: after each entry that may
 // touch its tables it is tried again, and an entry after which it would fail is not applied (raftlog.Held). Two
 // that are prepared are tried in both orders; row changes that fit in pairs fit all together.
+//
+// The constraints that apply cannot test (txn/recheck) do rest on these locks, and on raftlog.OpUnclaimed where a transaction has taken none.
 const preparedTable = `CREATE TABLE IF NOT EXISTS polyreme_prepared(
 	xact INTEGER PRIMARY KEY, gid TEXT NOT NULL, owner INTEGER NOT NULL, prepared INTEGER NOT NULL, changes BLOB NOT NULL, reads BLOB) STRICT`
 
@@ -120,6 +122,21 @@ func (t *twoPhase) note(table string) {
 	if len(t.all) > 0 && !slices.Contains(t.touched, table) {
 		t.touched = append(t.touched, table)
 	}
+}
+
+// mayExclude returns a prepared transaction whose keys nobody has compared with those of an entry, or nil.
+func (t *twoPhase) mayExclude(e *raftlog.Entry) *Prepared {
+	skipsOne := func(e *raftlog.Entry, tables func() []uint32) bool {
+		return slices.ContainsFunc(e.Operations, func(op raftlog.Operation) bool {
+			return op.Kind == raftlog.OpUnclaimed && slices.ContainsFunc(op.Params, func(table types.Value) bool { return slices.Contains(tables(), uint32(table.Int64())) })
+		})
+	}
+	for _, p := range t.all {
+		if skipsOne(e, p.Written) || skipsOne(&p.changes, func() []uint32 { return e.Writes }) {
+			return p
+		}
+	}
+	return nil
 }
 
 // respecting runs an entry, unless a prepared transaction could not commit after it.
@@ -312,8 +329,9 @@ func (t *twoPhase) rehearse(e *raftlog.Entry) (result raftlog.Result, kept []typ
 	reads := changes
 	for _, op := range e.Operations {
 		switch {
-		case op.Kind == raftlog.OpWrite, op.Kind == raftlog.OpUncheck, op.Kind == raftlog.OpCheck:
+		case op.Kind == raftlog.OpWrite, op.Kind == raftlog.OpUncheck, op.Kind == raftlog.OpCheck, op.Kind == raftlog.OpUnclaimed:
 			changes.Operations = append(changes.Operations, op)
+		case op.Kind == raftlog.OpRecheck: // It would hold up each writer of a neighbouring key.
 		case op.Read:
 			reads.Operations = append(reads.Operations, op)
 		case op.Kind != raftlog.OpOrigin && op.Kind != raftlog.OpAdvisory:

@@ -75,7 +75,9 @@ func newTrial(t *testing.T) *trial {
 	tr.must(insert(1, 1))
 	prepared := insert(4, 1)
 	prepared.Xact = xact + 1
-	prepared.Operations = append(prepared.Operations, raftlog.Operation{Kind: raftlog.OpPrepare, Params: []types.Value{types.TextValue("p"), types.IntValue(10)}})
+	write := new(raftlog.RowChanges).Write(raftlog.RowChange{Relation: 16384, New: []string{"c1"}})
+	write.Params = []types.Value{types.IntValue(41)}
+	prepared.Operations = append(prepared.Operations[:0], write, raftlog.Operation{Kind: raftlog.OpPrepare, Params: []types.Value{types.TextValue("p"), types.IntValue(10)}})
 	tr.must(prepared)
 
 	culprit := numbered(entry(culpritSQL, "CREATE TABLE t16385(c1 INTEGER) STRICT", "INSERT INTO polyreme_relation_version VALUES(16385, 1)"), session, 2, 1)

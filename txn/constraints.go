@@ -19,7 +19,7 @@ import (
 
 // Claimant returns what makes the claims of a write that the executor runs.
 func (t *Transaction) Claimant(ctx context.Context, p *plans.Plan) rowlocks.Claimant {
-	return rowlocks.Claimant{Scope: t.scope(p), Env: t.FormulaEnv(ctx, p.Catalog), Lock: t.lockRows}
+	return rowlocks.Claimant{Scope: t.scope(p), Env: t.FormulaEnv(ctx, p.Catalog), Lock: t.lockRows, Skips: t.changes.SkipClaims}
 }
 
 // Await waits as some locks say that nobody keeps.

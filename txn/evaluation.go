@@ -129,9 +129,6 @@ func (v *evaluation) recheck() error {
 	t := v.tx
 	config := recheck.Config{Changes: &t.changes, Catalog: v.catalog, Trees: v.trees, Env: t.FormulaEnv(v.ctx, v.catalog), Describe: v.describe, Room: rangeBytesMax}
 	config.Locked = func(table uint32) bool { return t.changes.Made[table] || t.locks.BarsWriters(table) }
-	if t.commit.isPrepared() { // Only ranges are kept with it.
-		config.Room = raftlog.EntryBytesMax
-	}
 	found, err := recheck.Check(v.ctx, config)
 	if err == nil && found.Skipped {
 		t.commit.trustsLocks, err = true, t.attempt.needLocks()

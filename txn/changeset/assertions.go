@@ -1,6 +1,7 @@
 package changeset
 
 import (
+	"maps"
 	"slices"
 
 	"polyreme/pgsql/types"
@@ -63,4 +64,16 @@ func (s *Set) Alters(table uint32) bool {
 	return slices.ContainsFunc(s.Statements, func(st *Statement) bool {
 		return slices.Contains(st.Tables, table) || slices.Contains(st.Plan.Changes, table)
 	})
+}
+
+// SkipClaims notes that no lock keeps others from conflicting with some of these keys in a table.
+func (s *Set) SkipClaims(table uint32) { s.unclaimed = with(s.unclaimed, table) }
+
+// unclaimedOperation tells apply of these tables.
+func (s *Set) unclaimedOperation() raftlog.Operation {
+	op := raftlog.Operation{Kind: raftlog.OpUnclaimed}
+	for _, table := range slices.Sorted(maps.Keys(s.unclaimed)) {
+		op.Params = append(op.Params, types.IntValue(int64(table)))
+	}
+	return op
 }

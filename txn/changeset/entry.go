@@ -68,6 +68,9 @@ func (s *Set) Operations(p Packing) ([]raftlog.Operation, error) {
 			return nil, err
 		}
 	}
+	if s.unclaimed != nil && s.writesTrees() {
+		w.share(s.unclaimedOperation())
+	}
 	w.share(replaced.Opening...)
 	var from writebuffer.Seq
 	for i, st := range s.Statements {

@@ -31,6 +31,8 @@ type Set struct {
 	// Replaced is nil unless COMMIT has sent tables ahead.
 	Replaced *Replaced
 
+	// unclaimed has the tables of SkipClaims. A rollback leaves them.
+	unclaimed map[uint32]bool
 	// notified has channels and payloads in turn.
 	notified []types.Value
 	counters

@@ -23,6 +23,8 @@ type Claimant struct {
 	Env *builtin.Env
 	// Lock asks for locks. The queries that follow see what their last holders did.
 	Lock func(context.Context, locks.Request) (locks.Grant, error)
+	// Skips is told of a table whose keys are too many to be claimed or compared.
+	Skips func(table uint32)
 }
 
 // comparisonsMax bounds how many pairs of keys are compared for one statement and constraint. A conflict that is
@@ -37,7 +39,10 @@ const claimingMax = 2 * locks.RowsMax
 // deferred it does not wait, and returns the locks that do.
 func (c Claimant) Claim(ctx context.Context, x *plan.Exclusion, keys [][]types.Value, deferred bool) (waits []locks.Item, err error) {
 	index := c.Plan.Catalog.Index(x.Constraint.Index)
-	if !c.shares(c.Plan.Catalog.RelationByOID(index.Table)) || len(keys) > locks.RowsMax || len(c.Holder.Items()) > claimingMax {
+	if !c.shares(c.Plan.Catalog.RelationByOID(index.Table)) {
+		return nil, nil
+	} else if len(keys) > locks.RowsMax || len(c.Holder.Items()) > claimingMax {
+		c.Skips(index.Table)
 		return nil, nil
 	}
 	comparisons := 0
@@ -55,6 +60,7 @@ func (c Claimant) Claim(ctx context.Context, x *plan.Exclusion, keys [][]types.V
 		for ; made < len(items) && (deferred || waits == nil); made++ {
 			others := rivals[left[made].Group]
 			if comparisons += len(others); comparisons > comparisonsMax {
+				c.Skips(index.Table)
 				continue
 			}
 			found, err := c.conflicting(x, left[made].key, others)
