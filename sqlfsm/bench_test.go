@@ -156,7 +156,7 @@ func BenchmarkDigest(b *testing.B) {
 	m.must(entry(fmt.Sprintf("WITH RECURSIVE g(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM g WHERE i < %d) "+
 		"INSERT INTO t20001 SELECT i, printf('%%0100d', i), i FROM g", 2*digestRowsMax)))
 	for b.Loop() {
-		m.must(&raftlog.Entry{Operations: []raftlog.Operation{*digestOperation("t20001", 0)}})
+		m.must(&raftlog.Entry{Operations: []raftlog.Operation{*firstDigest("t20001")}})
 	}
 }
 

@@ -35,8 +35,8 @@ type digested struct {
 	index raftlog.Index
 	sum   [raftlog.DigestBytes]byte
 	table string
-	next  int64 // the rowid that the next part comes after
-	whole bool  // there is no next part
+	next  types.Value // the rowid that the next part comes after, or for an index the packed entry
+	whole bool        // there is no next part
 }
 
 // digests are those of the last parts, and with them how far the comparison is: a new
@@ -76,6 +76,9 @@ func (d *digests) newest() digested {
 // meanwhile has none.
 func (a *applier) digest(e *raftlog.Entry) (raftlog.Result, error) {
 	params := e.Operations[0].Params
+	if len(params) == 4 && params[1].Kind == types.Blob && a.format.Has(raftlog.TreeWrites) {
+		return a.digestIndex(params)
+	}
 	if len(params) != 4 || params[0].Kind != types.Text || slices.ContainsFunc(params[1:], func(v types.Value) bool { return v.Kind != types.Int }) {
 		return failed(0, pgerr.New(pgerr.ProtocolViolation, "digest of something else than rows of a table")), nil
 	}
@@ -83,7 +86,7 @@ func (a *applier) digest(e *raftlog.Entry) (raftlog.Result, error) {
 		return raftlog.Result{}, err
 	}
 	after := params[1].Int64()
-	part := digested{index: a.where.index, table: string(params[0].Bytes), next: after, whole: true}
+	part := digested{index: a.where.index, table: string(params[0].Bytes), next: params[1], whole: true}
 	known, err := tableNames(a.writer.conn, part.table)
 	if err != nil {
 		return raftlog.Result{}, err
@@ -108,7 +111,7 @@ func (part *digested) read(conn *sqlite.Conn, rowsMax, bytesMax int64) (err erro
 		return err
 	}
 	defer stmt.Release()
-	if err := stmt.Bind(1, types.IntValue(part.next)); err != nil {
+	if err := stmt.Bind(1, part.next); err != nil {
 		return err
 	}
 	digester := raftlog.NewDigester()
@@ -127,7 +130,7 @@ func (part *digested) read(conn *sqlite.Conn, rowsMax, bytesMax int64) (err erro
 			row[i] = stmt.Column(i)
 			bytes += int64(len(row[i].Bytes))
 		}
-		part.next = row[0].Int64()
+		part.next = row[0]
 		digester.Row(row)
 	}
 }
@@ -145,6 +148,9 @@ func (s *Store) NextDigest(ctx context.Context) (*raftlog.Operation, error) {
 	}
 	defer r.Release()
 	tables, err := tableNames(r.Conn, "")
+	if err == nil && s.Version().Has(raftlog.TreeWrites) {
+		tables, err = withIndexes(r.Conn, tables)
+	}
 	if err != nil {
 		return nil, r.Err(err)
 	}
@@ -153,13 +159,13 @@ func (s *Store) NextDigest(ctx context.Context) (*raftlog.Operation, error) {
 	}
 	for _, table := range tables {
 		if written, unknown := s.sinceDigest(table); table > last.table && (written || unknown) {
-			return digestOperation(table, math.MinInt64), nil
+			return firstDigest(table), nil
 		}
 	}
 	idle := last.index == r.Index // nothing but the comparison is going on
 	for _, table := range tables {
 		if written, unknown := s.sinceDigest(table); written || unknown && !idle {
-			return digestOperation(table, math.MinInt64), nil
+			return firstDigest(table), nil
 		}
 	}
 	return nil, nil
@@ -174,13 +180,21 @@ func (s *Store) sinceDigest(table string) (written, unknown bool) {
 	if !digested || strings.HasPrefix(table, "polyreme_") {
 		return false, true
 	}
+	table, _, _ = strings.Cut(table, indexSeparator)
 	relation, _ := userTable(table) // 0 stands for all tables of the catalog
 	return s.Written(relation) > began, false
 }
 
-func digestOperation(table string, after int64) *raftlog.Operation {
+func firstDigest(table string) *raftlog.Operation {
+	if strings.Contains(table, indexSeparator) {
+		return digestOperation(table, raftlog.Packed(nil))
+	}
+	return digestOperation(table, types.IntValue(math.MinInt64))
+}
+
+func digestOperation(table string, after types.Value) *raftlog.Operation {
 	return &raftlog.Operation{Kind: raftlog.OpDigest, Params: []types.Value{
-		types.TextValue(table), types.IntValue(after), types.IntValue(digestRowsMax), types.IntValue(digestBytesMax),
+		types.TextValue(table), after, types.IntValue(digestRowsMax), types.IntValue(digestBytesMax),
 	}}
 }
 

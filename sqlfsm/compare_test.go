@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"testing"
 
+	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 )
 
@@ -66,7 +66,7 @@ func TestDigests(t *testing.T) {
 	// A table is read again also if its last write came while the round went on with later tables.
 	both(entry("UPDATE t20001 SET c2 = c2 WHERE c1 = 7"))
 	both(entry("INSERT INTO t20002 VALUES (3)"))
-	both(&raftlog.Entry{Operations: []raftlog.Operation{*digestOperation("t20001", math.MinInt64)}})
+	both(&raftlog.Entry{Operations: []raftlog.Operation{*firstDigest("t20001")}})
 	both(entry("UPDATE t20001 SET c2 = c2 WHERE c1 = 7"))
 	if again, _ := compare(); fmt.Sprint(again[:2]) != "[t20001 t20002]" || !slices.Contains(again[2:], "t20001") {
 		t.Errorf("after a write during a round read %v", again)
@@ -78,5 +78,31 @@ func TestDigests(t *testing.T) {
 	machines[2].Diverged(machines[2].AppliedIndex())
 	if !errors.Is(machines[2].Fault(), raftlog.ErrDiverged) {
 		t.Errorf("fault %v", machines[2].Fault())
+	}
+}
+
+// An index that lacks one entry on one machine has another digest there, in just that part.
+func TestDigestsOfIndexes(t *testing.T) {
+	sound, damaged := newMachine(t), newMachine(t)
+	for i, m := range []*machine{sound, damaged} {
+		m.format = raftlog.Newest
+		m.must(control(raftlog.OpRaiseVersion, types.IntValue(int64(raftlog.Newest))))
+		m.script("CREATE TABLE t20001(c1 INTEGER PRIMARY KEY, c2 INTEGER) STRICT", "CREATE INDEX i20002 ON t20001 (c2)",
+			fmt.Sprintf("WITH RECURSIVE g(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM g LIMIT %d) INSERT INTO t20001 SELECT i, 7 FROM g", digestRowsMax+10))
+		loss := new(raftlog.RowChanges).Write(raftlog.RowChange{Relation: 20001, Action: raftlog.Delete, Tree: "i20002", Keys: true})
+		loss.Params = []types.Value{types.IntValue(int64(i * (digestRowsMax + 5))), types.IntValue(7)}
+		m.must(&raftlog.Entry{Operations: []raftlog.Operation{loss}})
+	}
+	var differ []string
+	op, err := sound.NextDigest(t.Context())
+	for ; op != nil; op, err = sound.NextDigest(t.Context()) {
+		sound.must(&raftlog.Entry{Operations: []raftlog.Operation{*op}})
+		damaged.must(&raftlog.Entry{Operations: []raftlog.Operation{*op}})
+		if index := sound.AppliedIndex(); !bytes.Equal(sound.DigestAt(index), damaged.DigestAt(index)) {
+			differ = append(differ, string(op.Params[0].Bytes))
+		}
+	}
+	if err != nil || fmt.Sprint(differ) != "[t20001.i20002]" {
+		t.Errorf("%v differ: %v", differ, err)
 	}
 }

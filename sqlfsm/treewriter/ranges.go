@@ -79,3 +79,26 @@ func eachIn(c storage.Cursor, r raftlog.Range, visit func() (more bool, err erro
 	}
 	return err
 }
+
+// EachEntryAfter gives take the entries of an index that follow one, or with nil all, for as long as take wants more. The index may be gone.
+func EachEntryAfter(conn *sqlite.Conn, index string, after []types.Value, take func(entry []types.Value) (more bool)) error {
+	trees, err := conn.BeginReading()
+	if err != nil {
+		return err
+	}
+	defer trees.End(nil)
+	if declared := conn.DeclaredIndex(index); declared == nil || len(after) > len(declared.Keys)+1 {
+		return nil
+	}
+	entries, err := openContent(conn, trees, &raftlog.Ranges{Tree: index})
+	if err != nil {
+		return err
+	}
+	more, err := entries.Seek(after, true, false)
+	for ; more; more, err = entries.Step(false) {
+		if err := entries.read(entries.values); err != nil || !take(entries.values) {
+			return err
+		}
+	}
+	return err
+}
