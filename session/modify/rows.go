@@ -166,10 +166,19 @@ func (r *run) Write(t exec.Turn, old exec.Row, new []types.Value) (err error) {
 // testRefused tests the new values of a row that is not locked. PostgreSQL locks a row first if a BEFORE trigger is to see it.
 func (r *run) testRefused(e event) error {
 	locksFirst := func(t plan.RowTrigger) bool { return t.Type.Has(catalog.Before) && t.Type.Has(catalog.ForEachRow) }
-	if e.Event != catalog.OnUpdate || e.Members != nil || slices.ContainsFunc(e.Triggers, locksFirst) {
+	if e.Event != catalog.OnUpdate || e.Members != nil || !e.Relation.Stored() || slices.ContainsFunc(e.Triggers, locksFirst) {
 		return nil
 	}
 	if err := r.generate(e); err != nil {
+		return err
+	}
+	row, err := r.wholeRow(e)
+	for i := 0; err == nil && i < len(row); i++ { // The snapshot may be older than a NOT NULL of any column.
+		if c := e.Columns[i]; c.NotNull && !c.IsVirtual() && row[i].IsNull() {
+			err = e.NullViolation(r.plan.Catalog, i, row, r.tx.ValueEnv(r.plan.Catalog))
+		}
+	}
+	if err != nil {
 		return err
 	}
 	return r.verify(e)
