@@ -39,6 +39,7 @@ type Route struct {
 	Table *catalog.Relation
 	Key   *Formula // nil for a table that stores rows; where the bounds take hashes, it gives the key again with these
 	Below []*Route // the default partition last
+	path  []string // by which its error names functions
 	// Within is what the rows of a default partition meet, where that may have lost keys since the statement began.
 	Within *Formula
 	types  []types.OID
@@ -57,7 +58,7 @@ func (r *Route) Choose(cat *catalog.Catalog, values []types.Value, env *types.En
 		}
 		return r.Below[n], nil
 	}
-	t := &translation{cat: cat, rel: r.Table, env: env}
+	t := &translation{cat: cat, rel: r.Table, env: env, path: r.path}
 	texts := make([]string, len(key))
 	for i, v := range values[:len(key)] {
 		texts[i] = string(clip([]byte(t.valueText(r.types[i], -1, v)), 0))
@@ -180,7 +181,7 @@ func (c *changing) overNew(text string) tree.Expr {
 }
 
 func (c *changing) route(table *catalog.Relation) *Route {
-	r := &Route{Table: table}
+	r := &Route{Table: table, path: c.names.Options.SearchPath}
 	if c.names.Options.Families != nil && table != c.Relation && table.Bound.Default {
 		if text := c.names.Catalog.Edit().PartitionConstraint(table); text != "" {
 			r.Within = c.compute(nil, c.overNew(text))
