@@ -10,7 +10,6 @@ import (
 
 	"polyreme/integration/harness"
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
 	"polyreme/sqlfsm"
@@ -49,7 +48,7 @@ func TestKeysAreLockedAmongReleases(t *testing.T) {
 	}
 }
 
-// checkStoredKeys compares all b-trees of a node that has ended with the keys that Go computes.
+// checkStoredKeys compares all indexes of a node that has ended with the keys that Go computes.
 func checkStoredKeys(t *testing.T, n *harness.Node) {
 	m, err := databases.OpenWithin(func() sqlfsm.Config {
 		return sqlfsm.Config{Dir: n.Dir, Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load}
@@ -73,8 +72,8 @@ func checkKeysOf(t *testing.T, store *sqlfsm.Store) (indexes int) {
 	defer r.Release()
 	cat, err := replay.LoadCatalog(r.Conn, nil)
 	check(t, err)
-	check(t, replay.Settings(r.Env, nil))
-	r.Env.Catalog = replay.Catalog(r.Env, func() *catalog.Catalog { return cat })
+	check(t, replay.Equip(r.Env, cat))
+	r.Env.SpillTo(store.NewSpace())
 	trees, err := r.Conn.BeginReading()
 	check(t, err)
 	defer trees.End(nil)

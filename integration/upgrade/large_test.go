@@ -37,6 +37,12 @@ func largeChangesAmong(t *testing.T, r release) {
 			"BEGIN;" + smallTables(20) + "COMMIT",
 		} {
 			_, err := conn.Exec(t.Context(), sql).ReadAll()
+			if strings.Contains(sql, "CONCURRENTLY") && n == c.Nodes[2] { // Only the old release can define that index for both.
+				if err == nil || !strings.Contains(err.Error(), "55000") {
+					t.Fatalf("%s: %v", sql, err)
+				}
+				_, err = c.Nodes[0].Connect().Exec(t.Context(), strings.Replace(sql, " ON t", " ON s1.t", 1)).ReadAll()
+			}
 			check(t, err)
 		}
 		query := fmt.Sprintf("SELECT sum(n), (SELECT length(w.word) FROM s%d.small19, s%[1]d.wide w) FROM s%[1]d.t WHERE n > 0", i)

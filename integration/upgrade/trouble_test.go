@@ -210,14 +210,17 @@ func TestOlderReleaseIsRefused(t *testing.T) {
 	})
 }
 
-// TestWayBack: a release with the same format opens what this one has stored.
+// TestWayBack: until the format is raised, the last release opens what this one has stored.
 func TestWayBack(t *testing.T) {
-	forReleases(t, slices.DeleteFunc(slices.Clone(releases), func(r release) bool { return !r.hasNewestFormat() }), func(t *testing.T, r release) {
-		n := harness.StartProgram(t, current(t), 1).Nodes[0]
-		r.scripts(t, n, "fill")
-		restart(n, r.binary(t))
-		r.scripts(t, n, "use")
-	})
+	r := releaseOf(raftlog.LastReleased)
+	c := harness.StartProgram(t, r.binary(t), 2)
+	restart(c.Nodes[1], current(t))
+	r.scripts(t, c.Nodes[0], "fill")
+	c.Nodes[1].MustQuery("CREATE TABLE way_back (id serial PRIMARY KEY, s text UNIQUE); INSERT INTO way_back (s) VALUES ('a')")
+	restart(c.Nodes[1], r.binary(t))
+	compare(t, "what this release has written", "1|a", c.Nodes[1].MustQuery("SELECT * FROM way_back"))
+	c.Nodes[1].MustQuery("DROP TABLE way_back")
+	r.scripts(t, c.Nodes[1], "use")
 }
 
 func checkRefusesData(t *testing.T, n *harness.Node, r release) {
