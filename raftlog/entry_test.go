@@ -18,7 +18,7 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-var equate = cmp.Options{cmpopts.EquateEmpty(), cmp.AllowUnexported(types.Value{})}
+var equate = cmp.Options{cmpopts.EquateEmpty(), cmp.AllowUnexported(types.Value{}, RowChange{})}
 
 func sampleEntries() map[string]*Entry {
 	seed := [16]byte{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16}

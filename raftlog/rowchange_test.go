@@ -44,7 +44,7 @@ func sampleChangesEntry() *Entry {
 
 func TestRowChanges(t *testing.T) {
 	e := sampleChangesEntry()
-	encoded := EncodeEntry(e)
+	encoded := EncodeEntryAs(Version7, e)
 	golden.File(t, filepath.Join("testdata", "entry7-rows.hex"), hex.Dump(encoded))
 	typed, err := DecodeEntry(encoded)
 	if d := cmp.Diff(e, typed, equate); err != nil || d != "" {
@@ -91,5 +91,28 @@ func TestDamagedRowChanges(t *testing.T) {
 		if _, err := new(RowChanges).decode(encoded); !errors.Is(err, ErrCorrupt) {
 			t.Errorf("%s: %v", name, err)
 		}
+	}
+}
+
+func TestWritesAndConditions(t *testing.T) {
+	one, two := []types.Value{types.IntValue(1)}, []types.Value{types.TextValue("a"), {}}
+	search := Search{Table: "t7", Fields: []string{"c1", "xmin"}, Terms: []Comparison{{"c2", "<=", "numeric", two}}}
+	ranges := Ranges{Tree: "t7", Fields: []string{"c1"}, List: []Range{{one, one}, {two, nil}, {nil, one}}}
+	e := &Entry{Operations: []Operation{search.Operation(Version8), ranges.Operation()}}
+	for _, c := range []RowChange{{Relation: 7, Numbered: true, New: []string{"rid"}}, {Relation: 7, Action: Delete, Tree: "i8", Keys: true, Drawn: 1}} {
+		op := new(RowChanges).Write(c)
+		op.Sets, op.Params = 1, one
+		e.Operations = append(e.Operations, op)
+	}
+	encoded := EncodeEntryAs(Version8, e)
+	golden.File(t, filepath.Join("testdata", "entry8-writes.hex"), hex.Dump(encoded))
+	decoded, err := DecodeEntry(encoded)
+	if err != nil {
+		t.Fatal(err)
+	}
+	gotSearch, _ := ParseSearch(decoded.Operations[0].Params)
+	gotRanges, _ := ParseRanges(decoded.Operations[1].Params)
+	if d := cmp.Diff(e, decoded, equate) + cmp.Diff(search, gotSearch, equate) + cmp.Diff(ranges, gotRanges, equate); d != "" {
+		t.Errorf("the entry changes when decoded:\n%s", d)
 	}
 }

@@ -26,3 +26,16 @@ func TestStaleKeyFailsOneStatement(t *testing.T) {
 	sqltest.Expect(t, a, "SELECT id FROM t ORDER BY id", "2 3 4")
 	checkFiles(t, c)
 }
+
+// Where such a function has given a row another key than it gives now, the row's entry goes all the same.
+func TestStaleKeyGoesWithItsRow(t *testing.T) {
+	t.Parallel()
+	c := sqltest.StartWith(t, 2, sqltest.Options{Unchecked: true})
+	a := c.Nodes[1].Connect()
+	sqltest.Expect(t, a, `CREATE FUNCTION shifty(n int) RETURNS int IMMUTABLE RETURN n + extract(hour FROM to_timestamp(0))::int;
+		CREATE TABLE t (id int PRIMARY KEY, a int); CREATE UNIQUE INDEX ON t (shifty(a)); SET timezone = 'Asia/Tokyo'`, "")
+	for _, sql := range []string{"INSERT INTO t VALUES (1, 1), (2, 2)", "SET timezone = 'UTC'", "DELETE FROM t WHERE id = 1", "UPDATE t SET a = 5"} {
+		sqltest.Expect(t, a, sql, "")
+	}
+	checkFiles(t, c)
+}

@@ -2,6 +2,7 @@ package sqltest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 	"polyreme/internal/memnet"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgwire"
+	"polyreme/raftlog"
 	"polyreme/service/database"
 	"polyreme/session"
 	"polyreme/session/login"
@@ -73,6 +75,8 @@ type Options struct {
 	Clients int
 	// Data is a directory from Prepare, with which each node begins. With "" the databases are empty.
 	Data string
+	// Format is the one in force until Cluster.Raise. 0 is the newest.
+	Format raftlog.Version
 }
 
 // Start starts n nodes with empty databases, which end with the test. The first leads.
@@ -102,7 +106,7 @@ func startIn(t testing.TB, dirs []string, options Options) *Cluster {
 		}
 		c.Nodes = append(c.Nodes, node)
 	}
-	if err := c.log.begin(c.Nodes); err != nil {
+	if err := c.log.begin(c.Nodes, cmp.Or(options.Format, raftlog.Newest)); err != nil {
 		t.Fatal(err)
 	}
 	for _, node := range c.Nodes {

@@ -17,11 +17,12 @@ import (
 // log is one log for all nodes of a cluster. The first node, which leads, has applied an
 // entry before its proposer has the result; the others do so soon after.
 type log struct {
-	turn  chan struct{} // holds one token, for who appends
-	nodes []*Node
-	index uint64
-	heard raftlog.Footprints
-	watch atomic.Pointer[func(*raftlog.Entry)]
+	format raftlog.Version
+	turn   chan struct{} // holds one token, for who appends
+	nodes  []*Node
+	index  uint64
+	heard  raftlog.Footprints
+	watch  atomic.Pointer[func(*raftlog.Entry)]
 }
 
 func newLog() log { return log{turn: make(chan struct{}, 1)} }
@@ -45,26 +46,37 @@ type proposer struct {
 }
 
 // begin puts a version in force.
-func (l *log) begin(nodes []*Node) error {
+func (l *log) begin(nodes []*Node, format raftlog.Version) error {
 	l.nodes = nodes
 	nodes[0].Store.SetGate(func(of raftlog.Footprint, _ raftlog.Term) error {
 		l.heard.Note(of)
 		return nil
 	})
 	l.index = uint64(nodes[0].Store.AppliedIndex())
-	if _, err := l.append(&raftlog.Entry{Operations: []raftlog.Operation{{
-		Kind: raftlog.OpRaiseVersion, Params: []types.Value{types.IntValue(int64(raftlog.Newest))},
-	}}}); err != nil {
-		return err
+	return l.raise(format)
+}
+
+func (l *log) raise(format raftlog.Version) error {
+	l.format = format
+	raise := raftlog.Operation{Kind: raftlog.OpRaiseVersion, Params: []types.Value{types.IntValue(int64(format))}}
+	_, err := l.append(&raftlog.Entry{Operations: []raftlog.Operation{raise}})
+	return err
+}
+
+// Raise puts the newest format in force.
+func (c *Cluster) Raise() {
+	c.log.turn <- struct{}{}
+	defer func() { <-c.log.turn }()
+	if err := c.log.raise(raftlog.Newest); err != nil {
+		c.t.Error(err)
 	}
-	return nil
 }
 
 // append applies an entry on the first node and hands it to the others.
 func (l *log) append(e *raftlog.Entry) (raftlog.Result, error) {
 	l.index++
 	clock := time.Since(epoch).Microseconds()
-	entry := &raft.Log{Index: l.index, Term: 1, Type: raft.LogCommand, Data: raftlog.AppendBatch(nil, clock, raftlog.EncodeEntry(e))}
+	entry := &raft.Log{Index: l.index, Term: 1, Type: raft.LogCommand, Data: raftlog.AppendBatch(nil, clock, raftlog.EncodeEntryAs(l.format, e))}
 	result, err := l.nodes[0].apply(entry)
 	if err != nil {
 		return result, err
