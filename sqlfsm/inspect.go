@@ -108,3 +108,18 @@ func (r *Reader) Filenode(table uint32) (int64, error) {
 	filenode, err := r.Conn.QueryInt64("SELECT relfilenode FROM pg_class WHERE relkind = 'r' AND oid = " + strconv.FormatUint(uint64(table), 10))
 	return filenode, r.Err(err)
 }
+
+// Missing returns the values that the columns of a table show in the rows that were stored without them.
+func (r *Reader) Missing(table string) (map[string]types.Value, error) {
+	trees, err := r.Conn.BeginReading()
+	if err != nil {
+		return nil, r.Err(err)
+	}
+	defer trees.End(nil)
+	declared, err := r.Conn.DeclaredTable(table)
+	values := map[string]types.Value{}
+	for i := 0; declared != nil && i < len(declared.Columns); i++ {
+		values[declared.Columns[i]] = declared.Missing[i]
+	}
+	return values, r.Err(err)
+}

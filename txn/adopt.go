@@ -29,6 +29,8 @@ type adoption struct {
 	adopted *writebuffer.Buffer
 	// emptied is plans.Snapshot.Emptied.
 	emptied []uint32
+	// computed is plans.Snapshot.Computed.
+	computed map[uint32]map[string]types.Value
 	// evicted has the tables with rows that are gone, as they were defined for the first of these.
 	evicted map[uint32]*catalog.Relation
 	// tooNew are the tables of the write buffer that have rows from after the snapshot, although PostgreSQL would not show these.
@@ -46,7 +48,7 @@ func (k *keptSnapshot) adopting() *writebuffer.Buffer {
 
 // schema returns the schema of the one state of the transaction.
 func (k *keptSnapshot) schema() plans.Snapshot {
-	return plans.Snapshot{Catalog: k.tx.state.catalog, Emptied: k.tx.state.emptied}
+	return plans.Snapshot{Catalog: k.tx.state.catalog, Emptied: k.tx.state.emptied, Computed: k.tx.state.computed}
 }
 
 // noteEmptied looks at the tables that the transaction has locked for the first time, with the locks after the first n. Of those
@@ -70,11 +72,29 @@ func (k *keptSnapshot) noteEmptied(ctx context.Context, n int) error {
 			}
 			return err
 		})
+		if err == nil {
+			err = k.noteComputed(ctx, table)
+		}
 		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// noteComputed finds out what the defaults of a table's new columns have given its old rows. Only the newest stored definition has these values.
+func (k *keptSnapshot) noteComputed(ctx context.Context, table uint32) error {
+	s := k.tx.state
+	newest, err := k.tx.node.Store.Reader(ctx)
+	if err != nil {
+		return err
+	}
+	defer newest.Release()
+	if s.computed == nil {
+		s.computed = map[uint32]map[string]types.Value{}
+	}
+	s.computed[table], err = newest.Missing(catalog.TablePhysical(table))
+	return err
 }
 
 // plan has the plan of p fit the one state that the transaction sees.
@@ -141,11 +161,15 @@ func (k *keptSnapshot) adopt(cat *catalog.Catalog, tables []uint32) (err error) 
 func (k *keptSnapshot) adoptColumns(table *catalog.Relation, added []*catalog.Column) error {
 	rows, err := k.adopting().Open(table.Physical)
 	for i := 0; err == nil && i < len(added); i++ {
-		if c := added[i]; !c.Dropped && c.Missing != catalog.MissingUnknown && !rows.Added(c.Physical) {
-			var missing types.Value
-			if missing, err = ddl.MissingValue(c); err == nil {
-				err = rows.AddField(c.Physical, missing)
-			}
+		c := added[i]
+		missing, inCatalog := k.tx.state.computed[table.OID][c.Physical], c.Missing != catalog.MissingUnknown
+		if c.Dropped || rows.Added(c.Physical) || !inCatalog && missing.IsNull() {
+			continue
+		} else if inCatalog {
+			missing, err = ddl.MissingValue(c)
+		}
+		if err == nil {
+			err = rows.AddField(c.Physical, missing)
 		}
 	}
 	return err

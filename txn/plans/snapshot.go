@@ -18,6 +18,8 @@ type Snapshot struct {
 	Catalog *catalog.Catalog
 	// Emptied are the tables that others have truncated or rewritten since. PostgreSQL shows no rows of them.
 	Emptied []uint32
+	// Computed has the values that newer columns show in its rows, where the catalog has catalog.MissingUnknown. The keys are the table and the stored name.
+	Computed map[uint32]map[string]types.Value
 }
 
 // Serves tells whether a plan can run on the snapshot. It was made for a catalog, or for DDL of the transaction on top of that.
@@ -94,7 +96,7 @@ func (s Snapshot) stores(is *catalog.Relation, cat *catalog.Catalog) bool {
 		}
 	}
 	for _, c := range added {
-		if c.Missing == catalog.MissingUnknown && !c.Dropped {
+		if c.Missing == catalog.MissingUnknown && !c.Dropped && s.Computed[is.OID][c.Physical].IsNull() {
 			return false
 		}
 	}
