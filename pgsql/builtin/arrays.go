@@ -1,36 +1,9 @@
 package builtin
 
 import (
-	"strings"
-
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
-
-// arrayArgsMax is how many elements one call of the constructor takes.
-const arrayArgsMax = 900
-
-// ArrayConstructor returns the SQL of ARRAY[elems...] with one dimension. The
-// elements are in the storage form of the element type.
-func ArrayConstructor(elems []string) string {
-	if len(elems) <= arrayArgsMax {
-		return "array_make(" + strings.Join(elems, ",") + ")"
-	}
-	var parts []string
-	for len(elems) > 0 {
-		n := min(len(elems), arrayArgsMax)
-		parts = append(parts, "array_make("+strings.Join(elems[:n], ",")+")")
-		elems = elems[n:]
-	}
-	// SQLite looks at each blank whether somebody still waits for what it compiles.
-	return "array_join(" + strings.Join(parts, ", ") + ")"
-}
-
-// NestedArrayConstructor returns the SQL of ARRAY[...] whose elements are
-// arrays: they become the first dimension of the result.
-func NestedArrayConstructor(arrays []string) string {
-	return "array_nest(" + strings.Join(arrays, ",") + ")"
-}
 
 func (e *Env) array(a *types.Array) (types.Value, error) {
 	size := len(a.Elems)

@@ -515,7 +515,7 @@ func (h *harness) function(name string, args []typed) typed {
 					sql, _ := CastSQL(a.oid, f.Variadic, -1, true, a.sql)
 					elems = append(elems, sql)
 				}
-				all = append(all[:fixed:fixed], typed{sql: ArrayConstructor(elems), oid: types.ArrayOf(f.Variadic)})
+				all = append(all[:fixed:fixed], typed{sql: arrayConstructor(elems), oid: types.ArrayOf(f.Variadic)})
 				want = f.Args
 			}
 			x := h.call(f.SQL, "function "+name, want, f.Result, all)
@@ -526,4 +526,23 @@ func (h *harness) function(name string, args []typed) typed {
 		}
 	}
 	panic("function " + name + " does not exist " + fmt.Sprint(args))
+}
+
+// arrayArgsMax is how many elements one call of the constructor takes.
+const arrayArgsMax = 900
+
+// arrayConstructor returns the SQL of ARRAY[elems...] with one dimension. The
+// elements are in the storage form of the element type.
+func arrayConstructor(elems []string) string {
+	if len(elems) <= arrayArgsMax {
+		return "array_make(" + strings.Join(elems, ",") + ")"
+	}
+	var parts []string
+	for len(elems) > 0 {
+		n := min(len(elems), arrayArgsMax)
+		parts = append(parts, "array_make("+strings.Join(elems[:n], ",")+")")
+		elems = elems[n:]
+	}
+	// SQLite looks at each blank whether somebody still waits for what it compiles.
+	return "array_join(" + strings.Join(parts, ", ") + ")"
 }

@@ -217,9 +217,6 @@ const Virtual byte = 'v'
 // IsVirtual tells whether the column is such a one.
 func (c *Column) IsVirtual() bool { return c.Generated == Virtual && !c.Dropped }
 
-// NotNullCheck is the name of the check that stands for NOT NULL of a virtual column in SQLite.
-func (c *Column) NotNullCheck() string { return "v" + strconv.Itoa(int(c.Num)) }
-
 // HasValue is the condition that the column is not NULL. IS NOT NULL would look into a row.
 func (c *Column) HasValue() string { return "(pg_catalog.num_nulls(" + QuoteIdent(c.Name) + ") = 0)" }
 

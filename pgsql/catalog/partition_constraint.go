@@ -9,9 +9,6 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// PartitionCheck is the name that the constraint of a partition has in SQLite.
-func (r *Relation) PartitionCheck() string { return "p" + oidText(r.OID) }
-
 // PartitionConstraint is the expression that holds for the rows of a partition, "" where it may have
 // any. It is never NULL.
 func (e *Edit) PartitionConstraint(r *Relation) string {

@@ -400,7 +400,7 @@ func (t *translation) check() *pgerr.Error {
 		t.rel = t.cat.RelationByOID(oid)
 		return t.outside(t.rowText(strings.Split(t.raw.Column, ",")))
 	}
-	if num, ok := physicalOID(t.raw.Constraint, 'v'); ok && t.rel != nil { // catalog.Column.NotNullCheck
+	if num, ok := physicalOID(t.raw.Constraint, 'v'); ok && t.rel != nil { // NOT NULL of a virtual column
 		t.raw = &pgerr.Error{Where: t.raw.Column}
 		return t.notNull(t.rel.ColumnByNum(int16(num)))
 	}

@@ -53,30 +53,10 @@ func unlinkTrigger(tls *libc.TLS, db uintptr, database int32, name uintptr)
 //go:linkname schemaOf modernc.org/sqlite/lib._sqlite3SchemaGet
 func schemaOf(tls *libc.TLS, db, tree uintptr) uintptr
 
-// Statements and their memory
-
-//go:linkname stepOnce modernc.org/sqlite/lib._sqlite3Step
-func stepOnce(tls *libc.TLS, statement uintptr) int32
-
-//go:linkname prepareAgain modernc.org/sqlite/lib._sqlite3Reprepare
-func prepareAgain(tls *libc.TLS, statement uintptr) int32
+// Memory
 
 //go:linkname freeOfConnection modernc.org/sqlite/lib._sqlite3DbFree
 func freeOfConnection(tls *libc.TLS, db, p uintptr)
-
-// Keys of indexes
-
-//go:linkname holdKeyInfo modernc.org/sqlite/lib._sqlite3KeyInfoRef
-func holdKeyInfo(tls *libc.TLS, keyInfo uintptr) uintptr
-
-//go:linkname releaseKeyInfo modernc.org/sqlite/lib._sqlite3KeyInfoUnref
-func releaseKeyInfo(tls *libc.TLS, keyInfo uintptr)
-
-//go:linkname allocateUnpacked modernc.org/sqlite/lib._sqlite3VdbeAllocUnpackedRecord
-func allocateUnpacked(tls *libc.TLS, keyInfo uintptr) uintptr
-
-//go:linkname unpackRecord modernc.org/sqlite/lib._sqlite3VdbeRecordUnpack
-func unpackRecord(tls *libc.TLS, size int32, record, into uintptr)
 
 // Cursors
 
@@ -105,9 +85,6 @@ func cursorNext(tls *libc.TLS, cursor uintptr, flags int32) int32
 
 //go:linkname cursorPrevious modernc.org/sqlite/lib._sqlite3BtreePrevious
 func cursorPrevious(tls *libc.TLS, cursor uintptr, flags int32) int32
-
-//go:linkname seekKey modernc.org/sqlite/lib._sqlite3BtreeIndexMoveto
-func seekKey(tls *libc.TLS, cursor, unpacked, beside uintptr) int32
 
 //go:linkname moveToRoot modernc.org/sqlite/lib._moveToRoot
 func moveToRoot(tls *libc.TLS, cursor uintptr) int32

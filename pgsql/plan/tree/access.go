@@ -80,17 +80,6 @@ func leaks(x Expr) bool {
 	return readsRow(x)
 }
 
-// Harmless tells whether x only compares columns and constants.
-func Harmless(x Expr) bool {
-	return !Contains(x, func(y Expr) bool {
-		switch y.(type) {
-		case *Call, *SubLink, *SubVar, *Template, *Aggregate:
-			return true
-		}
-		return leaks(y)
-	})
-}
-
 func readsRow(x Expr) bool {
 	return Contains(x, func(y Expr) bool { _, is := y.(*Var); return is })
 }

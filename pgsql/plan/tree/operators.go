@@ -1,11 +1,9 @@
 package tree
 
 import (
-	"slices"
 	"strings"
 
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/types"
 )
 
 // OrderedSet returns 'o' or 'h' for ordered-set aggregates, else 0.
@@ -36,12 +34,6 @@ func NativeOp(op *builtin.Operator, name string) bool {
 		_, rest, _ = strings.Cut(c, " ")
 	}
 	return ok && rest == name+" $2)"
-}
-
-// ComparesTimes tells whether an operator compares two of date, timestamp and timestamptz that are of different types. That is a call.
-func ComparesTimes(op *builtin.Operator) bool {
-	times := []types.OID{types.DateOID, types.TimestampOID, types.TimestamptzOID}
-	return op.Left != op.Right && slices.Contains(times, op.Left) && slices.Contains(times, op.Right) && (Mirrored[op.Name] != "" || op.Name == "<>")
 }
 
 // Mirrored has for each comparison that an index serves the one with its operands swapped.
