@@ -107,3 +107,12 @@ func (t *Table) rivals(o *owner, r *Request) (list []Item) {
 	}
 	return list
 }
+
+// MayLackRivals tells whether Grant.Rivals may have been cut at its bounds.
+func (g Grant) MayLackRivals() bool {
+	size := Item{Claim: &Claim{}}.Size() + ClaimBytesMax
+	for _, it := range g.Rivals {
+		size += it.Size()
+	}
+	return size > ClaimsBytesMax || len(g.Rivals) == ClaimsMax
+}

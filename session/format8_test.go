@@ -167,18 +167,25 @@ func TestCtidIsGivenOnce(t *testing.T) {
 	}
 }
 
-// A statement with too many keys to claim them waits at its COMMIT for a prepared transaction, and then finds the conflict.
+// Where keys are too many or too long to be claimed and compared, a COMMIT waits for a prepared transaction, and then finds the conflict.
 func TestUnclaimedKeysBesideAPreparedTransaction(t *testing.T) {
 	t.Parallel()
-	many := fmt.Sprintf("INSERT INTO t SELECT generate_series(0, %d)", locks.RowsMax+1)
-	for _, writes := range [][2]string{{"INSERT INTO t VALUES (5)", many}, {many, "INSERT INTO t VALUES (5)"}} {
+	const one = "VALUES ('[5,6)', '')"
+	many := func(n int) string {
+		return fmt.Sprintf("SELECT int4range(i, i + 1), '' FROM generate_series(0, %d) i", n)
+	}
+	for _, k := range []struct{ columns, prepared, later string }{
+		{"r WITH &&", one, many(locks.RowsMax)},
+		{"r WITH &&", many(3 * locks.ClaimsMax), one},
+		{"r WITH &&, s WITH <>", "VALUES ('[5,6)', repeat('x', 70000))", one},
+	} {
 		c := sqltest.StartWith(t, 1, sqltest.Options{Unchecked: true})
 		a := c.Nodes[0].Connect()
-		sqltest.Expect(t, a, "CREATE TABLE t (n int UNIQUE DEFERRABLE); SET lock_timeout = 100", "")
-		sqltest.Expect(t, a, "BEGIN; "+writes[0]+"; PREPARE TRANSACTION 'x'", "")
-		sqltest.Expect(t, a, writes[1], "ERROR 55P03")
+		sqltest.Expect(t, a, "CREATE EXTENSION btree_gist; CREATE TABLE t (r int4range, s text, EXCLUDE USING gist ("+k.columns+")); SET lock_timeout = 100", "")
+		sqltest.Expect(t, a, "BEGIN; INSERT INTO t "+k.prepared+"; PREPARE TRANSACTION 'x'", "")
+		sqltest.Expect(t, a, "INSERT INTO t "+k.later, "ERROR 55P03")
 		sqltest.Expect(t, a, "COMMIT PREPARED 'x'", "")
-		sqltest.Expect(t, a, writes[1], "ERROR 23505")
+		sqltest.Expect(t, a, "INSERT INTO t "+k.later, "ERROR 23P01")
 	}
 }
 

@@ -23,7 +23,7 @@ type Claimant struct {
 	Env *builtin.Env
 	// Lock asks for locks. The queries that follow see what their last holders did.
 	Lock func(context.Context, locks.Request) (locks.Grant, error)
-	// Skips is told of a table whose keys are too many to be claimed or compared.
+	// Skips is told of a table whose keys are too many or too long to be claimed or compared.
 	Skips func(table uint32)
 }
 
@@ -51,6 +51,9 @@ func (c Claimant) Claim(ctx context.Context, x *plan.Exclusion, keys [][]types.V
 		g, err := c.Lock(ctx, locks.Request{Items: items})
 		if err != nil {
 			return nil, err
+		}
+		if g.MayLackRivals() {
+			c.Skips(index.Table)
 		}
 		rivals, err := byGroup(g.Rivals, len(index.Columns))
 		if err != nil {
@@ -89,7 +92,7 @@ type claim struct {
 }
 
 // claimsOf leaves out the keys that conflict with none, and those that are too large for a claim.
-func (s Scope) claimsOf(index *catalog.Index, keys [][]types.Value) (claims []claim) {
+func (c Claimant) claimsOf(index *catalog.Index, keys [][]types.Value) (claims []claim) {
 	for _, key := range keys {
 		if !index.NullsNotDistinct && slices.ContainsFunc(key, types.Value.IsNull) {
 			continue
@@ -103,7 +106,9 @@ func (s Scope) claimsOf(index *catalog.Index, keys [][]types.Value) (claims []cl
 			}
 		}
 		if values := raftlog.AppendValues(nil, others); len(values) <= locks.ClaimBytesMax {
-			claims = append(claims, claim{locks.Claim{Group: tablewriter.KeyHash(s.Plan.Catalog, index, equal), Values: string(values)}, key})
+			claims = append(claims, claim{locks.Claim{Group: tablewriter.KeyHash(c.Plan.Catalog, index, equal), Values: string(values)}, key})
+		} else {
+			c.Skips(index.Table)
 		}
 	}
 	return claims
