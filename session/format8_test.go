@@ -80,6 +80,8 @@ func TestRaiseDuringCommit(t *testing.T) {
 		a := c.Nodes[1].Connect()
 		sqltest.Expect(t, a, "CREATE TABLE t (n int UNIQUE); CREATE TABLE u (n int UNIQUE); INSERT INTO t SELECT generate_series(1, 3000)", "")
 		sqltest.Expect(t, a, "BEGIN; INSERT INTO u VALUES (1); PREPARE TRANSACTION 'x'", "")
+		sqltest.Expect(t, a, "CREATE TABLE d (n int UNIQUE DEFERRABLE)", "")
+		sqltest.Expect(t, a, "BEGIN; INSERT INTO d VALUES (1); PREPARE TRANSACTION 'y'", "ERROR 55000")
 		waiting := []string{"CREATE INDEX ON t (abs(n))", "ALTER TABLE t ADD CHECK (n <> 0)", "CREATE INDEX ON t USING gin ((ARRAY[n]))"}
 		for _, sql := range waiting {
 			sqltest.Expect(t, a, sql, "ERROR 55000")

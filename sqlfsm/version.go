@@ -49,7 +49,7 @@ func (s *Store) Version() raftlog.Version {
 }
 
 // ErrUpgrading refuses a statement that the nodes of the last release could not apply.
-var ErrUpgrading = pgerr.New(pgerr.ObjectNotInPrerequisiteState, "this change of the schema has to wait until the upgrade of the cluster is complete").
+var ErrUpgrading = pgerr.New(pgerr.ObjectNotInPrerequisiteState, "this statement has to wait until the upgrade of the cluster is complete").
 	WithHint("Upgrade or remove the remaining nodes, and run the statement again. \"polyreme cluster status\" names their releases.")
 
 // CheckFormat returns ErrUpgrading if one of some operations needs a later format.

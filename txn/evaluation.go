@@ -11,6 +11,7 @@ import (
 	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/exec/storage"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 	"polyreme/txn/recheck"
 )
 
@@ -130,7 +131,9 @@ func (v *evaluation) recheck() error {
 	config := recheck.Config{Changes: &t.changes, Catalog: v.catalog, Trees: v.trees, Env: t.FormulaEnv(v.ctx, v.catalog), Describe: v.describe, Room: rangeBytesMax}
 	config.Locked = func(table uint32) bool { return t.changes.Made[table] || t.locks.BarsWriters(table) }
 	found, err := recheck.Check(v.ctx, config)
-	if err == nil && found.Skipped {
+	if err == nil && found.Tables != nil && t.commit.isPrepared() && !t.changes.Format.Has(raftlog.TreeWrites) {
+		return sqlfsm.ErrUpgrading // Nothing would keep out a later writer that claims no keys.
+	} else if err == nil && found.Skipped {
 		t.commit.trustsLocks, err = true, t.attempt.needLocks()
 	}
 	if v.read = append(v.read, found.Tables...); !found.Complete || !t.changes.Format.Has(raftlog.TreeWrites) {
