@@ -172,12 +172,12 @@ func TestCtidIsGivenOnce(t *testing.T) {
 // Where keys are too many or too long to be claimed and compared, a COMMIT waits for a prepared transaction, and then finds the conflict.
 func TestUnclaimedKeysBesideAPreparedTransaction(t *testing.T) {
 	t.Parallel()
-	const one = "VALUES ('[5,6)', '')"
+	const one = "VALUES ('[5,6)', '5')"
 	many := func(n int) string {
-		return fmt.Sprintf("SELECT int4range(i, i + 1), '' FROM generate_series(0, %d) i", n)
+		return fmt.Sprintf("SELECT int4range(i, i + 1), i FROM generate_series(0, %d) i", n)
 	}
 	for _, k := range []struct{ columns, prepared, later string }{
-		{"r WITH &&", one, many(locks.RowsMax)},
+		{"s WITH =", one, many(locks.RowsMax)},
 		{"r WITH &&", many(3 * locks.ClaimsMax), one},
 		{"r WITH &&, s WITH <>", "VALUES ('[5,6)', repeat('x', 70000))", one},
 	} {

@@ -190,6 +190,9 @@ func (cm *committer) beforeEntry(ctx context.Context) error {
 	if len(t.changes.Unlisted) > 0 {
 		t.lockIfPossible(ctx, t.changes.Unlisted)
 	}
+	if err := cm.outlastPrepared(ctx); err != nil {
+		return err
+	}
 	if err := (&largeCommit{tx: t}).run(ctx); err != nil {
 		return err
 	}

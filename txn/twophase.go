@@ -159,3 +159,17 @@ func (rs *readSet) narrowSearch(ctx context.Context, r *read, table uint32) *raf
 	search, _ := st.Searches[table].Of(t.NewEnv(ctx, p.Catalog), r.params)
 	return search
 }
+
+// outlastPrepared waits for the prepared transactions that would hold up the entry for its unclaimed keys. A large commit could not wait for them later.
+func (cm *committer) outlastPrepared(ctx context.Context) error {
+	t := cm.tx
+	for _, p := range t.node.Store.Prepared() {
+		if !slices.ContainsFunc(p.Written(), t.changes.Unclaimed) {
+			continue
+		}
+		if err := t.awaitPrepared(ctx, &raftlog.Result{Number: uint64(p.Xact)}); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -69,6 +69,9 @@ func (s *Set) Alters(table uint32) bool {
 // SkipClaims notes that no lock keeps others from conflicting with some of these keys in a table.
 func (s *Set) SkipClaims(table uint32) { s.unclaimed = with(s.unclaimed, table) }
 
+// Unclaimed tells whether a table is one of these.
+func (s *Set) Unclaimed(table uint32) bool { return s.unclaimed[table] }
+
 // unclaimedOperation tells apply of these tables.
 func (s *Set) unclaimedOperation() raftlog.Operation {
 	op := raftlog.Operation{Kind: raftlog.OpUnclaimed}
