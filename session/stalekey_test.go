@@ -39,3 +39,17 @@ func TestStaleKeyGoesWithItsRow(t *testing.T) {
 	}
 	checkFiles(t, c)
 }
+
+// An index follows a function that becomes strict, and a NULL in a domain is no damage of the file.
+func TestFilesStaySound(t *testing.T) {
+	t.Parallel()
+	c := sqltest.Start(t, 1)
+	for _, sql := range []string{
+		"CREATE FUNCTION f(int) RETURNS int IMMUTABLE RETURN coalesce($1, 0); CREATE TABLE t (n int); CREATE INDEX ON t (f(n)); INSERT INTO t VALUES (NULL)",
+		"ALTER FUNCTION f STRICT",
+		"CREATE DOMAIN given AS int NOT NULL; CREATE TABLE d (n given); CREATE TABLE j AS SELECT d.n FROM t LEFT JOIN d ON true",
+	} {
+		sqltest.Expect(t, c.Nodes[0].Connect(), sql, "")
+	}
+	checkFiles(t, c)
+}

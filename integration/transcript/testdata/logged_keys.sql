@@ -68,5 +68,12 @@ UPDATE p SET n = n + 1;
 UPDATE p0 SET n = n + 1;
 SELECT tableoid::regclass, n FROM p ORDER BY n;
 SELECT n FROM p WHERE bucket(n) = 1 ORDER BY n;
+
+-- An outer join gives NULL for any domain, and the new table keeps that.
+CREATE DOMAIN given AS int NOT NULL;
+CREATE TABLE d (n given);
+CREATE TABLE joined AS SELECT d.n FROM (VALUES (1)) v LEFT JOIN d ON true;
+SELECT n FROM joined;
+INSERT INTO joined VALUES (NULL);
 SET client_min_messages = warning;
 DROP SCHEMA logged_keys CASCADE;

@@ -293,7 +293,7 @@ func (d *Planner) AlterFunction(s *ast.AlterFunctionStmt) *Change {
 	if given["rows"] && !f.ReturnsSet {
 		d.failf(-1, pgerr.InvalidParameterValue, "ROWS is not applicable when function does not return a set")
 	}
-	if f.Language == "sql" && (f.Definer != old.Definer || !slices.Equal(f.Config, old.Config)) { // these decide who runs it
+	if f.Language == "sql" && (f.Definer != old.Definer || !slices.Equal(f.Config, old.Config) || f.Strict != old.Strict) { // these decide who runs it, and for what
 		d.redefineUsers(old)
 	}
 	return d.Finish()

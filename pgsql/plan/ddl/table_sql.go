@@ -56,7 +56,11 @@ func (d *Planner) tableSQL(r *catalog.Relation, name string) string {
 func (d *Planner) hasChecks(r *catalog.Relation) bool {
 	ofTable := func(k *catalog.Constraint) bool { return k.Kind == catalog.Check || k.Match == 'f' }
 	ofColumn := func(c *catalog.Column) bool {
-		return c.IsVirtual() && c.NotNull || c.Domain != 0 && len(d.Edit.Domain(c.Domain).Checks()) > 0
+		if c.Domain == 0 {
+			return c.IsVirtual() && c.NotNull
+		}
+		of := d.Edit.Domain(c.Domain)
+		return of.NotNull() || len(of.Checks()) > 0
 	}
 	return r.Key != nil || r.Bound != nil || slices.ContainsFunc(r.Enforced(), ofTable) || slices.ContainsFunc(r.LiveColumns(), ofColumn)
 }
@@ -84,7 +88,7 @@ func (d *Planner) columnSQL(r *catalog.Relation, c *catalog.Column) string {
 		return c.Physical + " ANY"
 	}
 	sql := c.Physical + " " + d.order(c).StrictDecl(c.Type)
-	if c.NotNull || c.Domain != 0 && d.Edit.Domain(c.Domain).NotNull() {
+	if c.NotNull { // That of a domain does not hold for what an outer join gives, as in PostgreSQL.
 		sql += " NOT NULL"
 	}
 	return sql
