@@ -1,16 +1,15 @@
-// Package plan turns a parsed PostgreSQL statement into a plan of the executor, or into SQLite SQL. It is the front of the packages
+// Package plan turns a parsed PostgreSQL statement into a plan of the executor, or into the operations of DDL. It is the front of the packages
 // that do it, one step each:
 //
 //	analyze   syntax tree → typed tree: what names and operators mean, and every type
 //	planner   typed tree of a query or a write → the operators of pgsql/exec
-//	emit      typed tree of a definition or a simple statement → SQLite SQL
 //	ddl       statements about the schema → the next catalog, and SQLite SQL
 //	admin     the same for roles, privileges and databases; and who may change the schema
 //	deparse   typed tree → PostgreSQL SQL, for the catalog and for people
 //	explain   a plan of the executor → the output of EXPLAIN
 //
 // What a query looks like at each step is in docs/hacking.md. kinds.go has a row for each kind of
-// statement. write.go decides whether a write is simple enough for SQLite to run. For all others modify*.go plan
+// statement. For a write, modify*.go plan
 // what the schema adds to the executor's ModifyTable: checks, routes to partitions, triggers and foreign keys.
 //
 // Guarantees:

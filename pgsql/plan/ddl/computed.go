@@ -11,9 +11,8 @@ import (
 
 // Expressions that only the client's node computes
 //
-// No node runs a user's function when it applies the log. So SQLite is not told of a check constraint that
-// calls one: the executor runs the writes to its table, and these test it themselves. An index that calls one is over hidden
-// columns, which such writes fill (catalog.HiddenColumn).
+// COMMIT, the backfill and the checker compute the keys of indexes without a session. So an index that calls a function which needs one is over hidden
+// columns, which the writes to its table fill (catalog.HiddenColumn).
 
 // needsSession tells whether the value of an expression can only be had where a session runs it. The body of
 // a function with SECURITY DEFINER stands in the statements of its owner alone, and so does not count as one

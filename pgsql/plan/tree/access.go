@@ -46,7 +46,7 @@ func Named(x Expr) Expr {
 	return x
 }
 
-// In a text for SQLite conditions are computed in any order: that of a client may be given rows which a policy or a
+// Conditions are computed in any order: that of a client may be given rows which a policy or a
 // view is about to hide. It must not then, unless it can tell nothing of them, not even by an error.
 
 // leaks tells whether a node may tell of what its operands read.
