@@ -20,9 +20,9 @@ type Conflict struct {
 	Rows [2]int64
 }
 
-// ByNeighbours tells whether the operators of an index are =, but for one && of ranges. Where any two of its rows conflict, so do two that
+// byNeighbours tells whether the operators of an index are =, but for one && of ranges. Where any two of its rows conflict, so do two that
 // follow each other, and one of these is new.
-func ByNeighbours(i *catalog.Index) bool {
+func byNeighbours(i *catalog.Index) bool {
 	others := i.StoredOrder()[equalKeys(i):]
 	return len(others) == 1 && i.OperatorName(others[0]) == "&&" && builtin.OperatorByOID(i.Excludes[others[0]]).Left == types.AnyrangeOID
 }
@@ -81,7 +81,7 @@ func (x *Excluder) Find(key []types.Value) (*Conflict, error) {
 		x.pair[n] = key[i]
 	}
 	group := key[:equalKeys(def)]
-	if !ByNeighbours(def) {
+	if !byNeighbours(def) {
 		return x.search(c, group, group, false, math.MaxInt)
 	}
 	if found, err := x.search(c, group, key, true, 1); found != nil || err != nil {

@@ -96,11 +96,6 @@ func (s *Stmt) report() {
 	tell(&t.Usage)
 }
 
-func (s *Stmt) program() []lib.TVdbeOp {
-	v := at[lib.TVdbe](s.p)
-	return unsafe.Slice(at[lib.TVdbeOp](v.FaOp), v.FnOp)
-}
-
 func (s *Stmt) register(n int32) *int64 { return at[int64](s.registerAt(n)) }
 
 func (s *Stmt) registerAt(n int32) uintptr { return at[lib.TVdbe](s.p).FaMem + uintptr(n)*cellSize }

@@ -6,7 +6,6 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/lookup"
@@ -164,30 +163,6 @@ func (c Exclusion) same(i int, x, y tree.Expr) tree.Expr {
 		return &tree.Template{Base: tree.TypedBool(-1), SQL: "($1 COLLATE BINARY " + op + " $2)", Args: []tree.Expr{x, y}}
 	}
 	return tree.CompareIn(order, x, op, y)
-}
-
-// neighbours has a B-tree serve ranges that must not overlap: where any two do, so do two that
-// follow each other in it, and one of them is new. It is nil for other constraints.
-func (c Exclusion) neighbours(row, of ExclusionRow) tree.Expr {
-	order := c.index.StoredOrder()
-	last, equal := order[len(order)-1], order[:len(order)-1]
-	if !descriptor.ByNeighbours(c.index) {
-		return nil
-	}
-	own := of.keys[last]
-	next := func(side string) tree.Expr {
-		q, rows := c.query(1)
-		key := rows[0].keys[last]
-		q.Where = tree.Both(rows[0].indexed, tree.Compare(key, side, own))
-		for _, i := range equal {
-			q.Where = tree.Both(q.Where, c.same(i, rows[0].keys[i], of.keys[i]))
-		}
-		q.Targets, q.Order = []tree.Target{{X: key}}, []tree.SortKey{{X: key, Desc: side == "<", NullsFirst: side == ">"}}
-		typed := tree.Typed(own.Type(), -1, -1)
-		return &tree.Choice{Base: typed, Args: []tree.Expr{&tree.SubLink{Base: typed, Kind: ast.ExprSubLink, Query: q}, own}}
-	}
-	notEmpty := c.compare(last, own, own)
-	return tree.Both(notEmpty, tree.Both(tree.Compare(row.keys[last], ">=", next("<")), tree.Compare(row.keys[last], "<=", next(">"))))
 }
 
 // declare gives the index its operators, and refuses those that its method has not.
