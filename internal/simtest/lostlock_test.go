@@ -5,11 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"polyreme/internal/sqltest"
 )
 
 // TestLostLockWritesNothing: a client whose node is cut off loses its lock to
@@ -115,6 +118,28 @@ func TestWaitOutlivesItsTable(t *testing.T) {
 		if got := <-late; got != "[[5]]" {
 			t.Errorf("the query gives %s, want 5", got)
 		}
+	})
+}
+
+// An UPDATE whose column is dropped while it waits without its table lock fails with a conflict, and reads nothing by its old plan.
+func TestWaitOutlivesItsColumn(t *testing.T) {
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) { makeTemplate(t, dir) })
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, dir, nodes)
+		defer c.close()
+		c.repair()
+		waiter, holder := c.session(c.members[0]), c.session(c.members[1])
+		holder.must("BEGIN; UPDATE counted SET n = 5")
+		waiter.must("BEGIN")
+		var waiting sync.WaitGroup
+		waiting.Go(func() { sqltest.Expect(t, waiter.PgConn, "UPDATE counted SET n = n + 1", "ERROR 40001") })
+		time.Sleep(time.Second)
+		c.isolate(c.members[0])
+		time.Sleep(lockLossTime)
+		holder.must("ALTER TABLE counted DROP n, ADD n int; COMMIT")
+		c.net.Heal()
+		waiting.Wait()
 	})
 }
 

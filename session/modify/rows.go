@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -141,6 +142,9 @@ func (r *run) shown(e event, old bool) exec.Row {
 
 // Write implements exec.Writer.
 func (r *run) Write(t exec.Turn, old exec.Row, new []types.Value) (err error) {
+	if t.Refused && r.tx.Isolation < ast.RepeatableRead { // The transaction may have left the state in which it has found the row.
+		return nil
+	}
 	c := r.stage.Changes[t.Change]
 	e := event{eventKind: eventKind{RowChange: c, acted: r.acting}, frame: make(frame, c.Slots), turn: t, line: r.portal.Line()}
 	e.frame[plan.SlotTable] = types.IntValue(int64(cmp.Or(old.Table, c.Relation.OID)))
