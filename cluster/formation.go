@@ -13,6 +13,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"polyreme/raftlog"
 )
 
 // Forming a cluster
@@ -90,7 +92,7 @@ func Form(ctx context.Context, f Formation) (Formed, error) {
 		now := *own.Load()
 		c := f.canvass(ctx, calls, now)
 		if c.member != "" {
-			if id, err := Probe(ctx, f.Dial, c.member); err == nil {
+			if id, err := Probe(ctx, f.Dial, c.member, raftlog.Newest); err == nil {
 				return Formed{Cluster: id}, nil
 			}
 		} else if c.elects(now) {

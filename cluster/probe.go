@@ -1,15 +1,20 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
+
+	"polyreme/raftlog"
 )
 
 // Probe returns the id of the cluster of the node that answers at an address, or tells why that is not one to join
-// a cluster at. It is for who is no node yet.
-func Probe(ctx context.Context, dial func(context.Context, string) (net.Conn, error), addr string) (cluster string, err error) {
-	c, g, err := newPeers("probe", "", "", dial).dialAt(ctx, addr, "", kindCalls)
+// a cluster at. It is for who is no node yet. knows is Config.Knows.
+func Probe(ctx context.Context, dial func(context.Context, string) (net.Conn, error), addr string, knows raftlog.Version) (cluster string, err error) {
+	p := newPeers("probe", "", "", dial)
+	p.release = func() release { return release{knows: cmp.Or(knows, raftlog.Newest)} }
+	c, g, err := p.dialAt(ctx, addr, "", kindCalls)
 	if err == nil {
 		return g.cluster, c.Close()
 	}

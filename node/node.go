@@ -304,7 +304,7 @@ func (n *Node) probe(join []string) (string, error) {
 	var failures []string
 	for _, addr := range n.config.expand(join) {
 		ctx, done := context.WithTimeout(context.Background(), joinProbe)
-		id, err := cluster.Probe(ctx, over(n.keeper, n.dialOther), addr)
+		id, err := cluster.Probe(ctx, over(n.keeper, n.dialOther), addr, n.config.Knows)
 		done()
 		if err == nil {
 			return id, nil

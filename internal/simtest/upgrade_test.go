@@ -29,7 +29,7 @@ INSERT INTO %[1]s VALUES (1, 2), (2, 1); DROP TABLE %[1]s`
 // write. The newer version is in force when the last one has it, and not before; a node of the older
 // release can neither go on with its data then nor join.
 func TestUpgrade(t *testing.T) {
-	const next = raftlog.LastReleased + 1 // Until that format has a feature, it differs only by its number.
+	const next = raftlog.LastReleased + 1
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, dir, nodes)
