@@ -137,7 +137,6 @@ func (cm *committer) entry(ctx context.Context, overflow *bulk.Overflow) (_ *raf
 	}
 	t.attempt.complete(e)
 	e.Operations = slices.Insert(e.Operations, 0, evaluated.rechecks...)
-	changeset.AllowSteps(e)
 	e.Operations = append(e.Operations, t.sequencePositions(last)...)
 	after, err := cm.onCommit(ctx, last)
 	if back := cm.spareValues(ctx, last, e.ChangesSchema); len(back)+len(after)+len(cm.ending) > 0 {

@@ -159,11 +159,7 @@ func (cm *committer) onCommit(ctx context.Context, statement int) ([]raftlog.Ope
 	if st == nil || err != nil {
 		return nil, err
 	}
-	operations := plans.AppendOperations(nil, st, nil, statement)
-	for i := range operations {
-		operations[i].StepsMax = 0 // their tables bound them
-	}
-	return operations, nil
+	return plans.AppendOperations(nil, st, nil, statement), nil
 }
 
 // keepCreated notes the tables with ON COMMIT that a transaction has created, and

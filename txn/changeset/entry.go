@@ -223,18 +223,5 @@ func (w *packer) add(op raftlog.Operation) {
 	w.operations = append(w.operations, op)
 }
 
-// entrySteps is how many steps of SQLite's machine the operations of an entry have between them. Nobody can cancel what is applied, and all
-// writes wait for it.
-const entrySteps = 1 << 24
-
-// AllowSteps raises the limits of the operations of an entry, which so far are for their texts.
-func AllowSteps(e *raftlog.Entry) {
-	for i := range e.Operations {
-		if op := &e.Operations[i]; op.StepsMax > 0 {
-			op.StepsMax += entrySteps / int64(len(e.Operations))
-		}
-	}
-}
-
 // Has tells whether a table has gone ahead. It takes nil.
 func (r *Replaced) Has(table uint32) bool { return r != nil && slices.Contains(r.Tables, table) }

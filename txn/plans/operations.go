@@ -37,12 +37,6 @@ func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types
 		if op.Bare {
 			dst[len(dst)-1].Needs = raftlog.TreeWrites
 		}
-		if st.Kind == plan.Write {
-			dst[len(dst)-1].StepsMax = stepsFor(op.SQL)
-		}
 	}
 	return dst
 }
-
-// stepsFor is how many steps of SQLite's machine a text may take by its length alone.
-func stepsFor(sql string) int64 { return 2000 + 8*int64(len(sql)) }
