@@ -40,8 +40,8 @@ const rangeBytesMax = 256 << 10
 // evaluate does that work for the entry. done takes the keys back.
 func (cm *committer) evaluate(ctx context.Context) (v evaluation, done func(), err error) {
 	t := cm.tx
-	asserted := t.changes.Asserted()
-	tables := append(t.changes.Keyed(), asserted...)
+	keyed, asserted := t.changes.Keyed(), t.changes.Asserted()
+	tables := slices.Concat(keyed, asserted)
 	if tables == nil {
 		return v, func() {}, nil
 	}
@@ -53,7 +53,7 @@ func (cm *committer) evaluate(ctx context.Context) (v evaluation, done func(), e
 	}
 	err = v.run(ctx, t, func() error {
 		replaced := t.changes.Replaced
-		err := v.addKeys(func(i *catalog.Index) bool {
+		err := v.addKeys(keyed, func(i *catalog.Index) bool {
 			return !replaced.Has(i.Table) || !slices.Contains(replaced.Whole, i.Table) && t.changes.Definition(i.Physical) != ""
 		})
 		if err != nil || asserted == nil {
@@ -90,9 +90,9 @@ func (v *evaluation) describe(i *catalog.Index) (*descriptor.Index, error) {
 	return v.tx.descriptors.index(v.catalog, &storage.Tree{Name: i.Physical, Table: catalog.TablePhysical(i.Table)})
 }
 
-// addKeys gives the write buffer those of some indexes.
-func (v *evaluation) addKeys(wanted func(*catalog.Index) bool) error {
-	for _, oid := range v.tx.changes.Keyed() {
+// addKeys gives the write buffer the keys of the wanted indexes of some tables.
+func (v *evaluation) addKeys(tables []uint32, wanted func(*catalog.Index) bool) error {
+	for _, oid := range tables {
 		table := v.catalog.RelationByOID(oid)
 		for i := 0; table != nil && i < len(table.Indexes); i++ {
 			if def := table.Indexes[i]; !descriptor.IsPlain(v.catalog, def) && wanted(def) {

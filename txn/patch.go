@@ -39,7 +39,7 @@ func (l *largeCommit) sendPatch(ctx context.Context, sender *bulk.Sender, tables
 	defer t.changes.Tentatively()()
 	var v evaluation
 	err = v.run(ctx, t, func() error {
-		return v.addKeys(func(i *catalog.Index) bool {
+		return v.addKeys(v.tx.changes.Keyed(), func(i *catalog.Index) bool {
 			goes := slices.Contains(tables, i.Table) && t.changes.Definition(i.Physical) == ""
 			if goes && i.Inverted && !slices.Contains(p.Tables, i.Physical) {
 				p.Tables = append(p.Tables, i.Physical)
