@@ -94,6 +94,12 @@ func (l *locker) Stride() int {
 
 // Lock implements exec.Locker.
 func (l *locker) Lock(b *exec.Batch) error {
+	err := l.lock(b)
+	b.Refused = l.tx.oneSnapshot() && pgerr.Code(err) == pgerr.SerializationFailure
+	return err
+}
+
+func (l *locker) lock(b *exec.Batch) error {
 	t := l.tx
 	ctx := t.Running()
 	k := &locking{locker: l, Batch: b, ctx: ctx, query: t.stepping, before: len(t.locks.Items()), foundAt: l.view.Index}

@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/txn/plans"
 )
 
 // Writes that the executor runs
@@ -131,3 +132,6 @@ func (t *Transaction) Leaves(ctx context.Context, table uint32, row int64) error
 	_, err := t.lockRows(ctx, locks.Request{Items: []locks.Item{locks.OnLeaving(table, row)}})
 	return err
 }
+
+// OldNulls returns those tables of a write in which the transaction may see rows from before a NOT NULL constraint.
+func (t *Transaction) OldNulls(p *plans.Plan) []uint32 { return t.kept.oldNulls(t.state, p) }

@@ -7,7 +7,6 @@ import (
 	"polyreme/pgsql/exec/rowstore"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 )
 
 // LockRows locks the rows of some tables that each row of its input comes from. Where another transaction has changed one of
@@ -65,6 +64,8 @@ type Batch struct {
 	Candidates []Candidate
 	// Want is how many of them are to be locked, or 0 for all. Only with SKIP LOCKED are there more candidates than that.
 	Want int
+	// Refused is set by a Lock that fails because others have changed a candidate since the snapshot of the transaction.
+	Refused bool
 
 	it *lockRows
 }
@@ -196,7 +197,7 @@ func (it *lockRows) next() bool {
 				return false
 			}
 			err := it.r.Locker.Lock(b)
-			if err != nil && it.refused != nil && b.Candidates[0].record != nil && pgerr.Code(err) == pgerr.SerializationFailure {
+			if b.Refused && it.refused != nil && b.Candidates[0].record != nil {
 				rowstore.Cut(b.Candidates[0].record, it.r.Slots, it.Slots)
 				it.refused()
 			}

@@ -49,6 +49,8 @@ type run struct {
 	portal *txn.Portal
 	stage  *plan.Stage // whose query runs
 	result raftlog.StatementResult
+	// oldNulls is txn.Transaction.OldNulls for the statement.
+	oldNulls []uint32
 
 	env      *builtin.Env                // of the formulas that read no table, once one is needed
 	formulas map[*plan.Formula]*exec.Run // their runs
@@ -75,7 +77,7 @@ func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, host Host) (al
 		if r.params = p.Params; len(r.params) < r.Params {
 			r.params = append(slices.Clip(r.params), make([]types.Value, r.Params-len(r.params))...)
 		}
-		r.result.Rows.Columns = len(p.Plan.Result)
+		r.result.Rows.Columns, r.oldNulls = len(p.Plan.Result), tx.OldNulls(p.Plan)
 		if err := r.runStatement(&r.Stages[i]); err != nil {
 			return raftlog.StatementResult{}, err
 		}

@@ -6,7 +6,6 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec"
-	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -142,9 +141,6 @@ func (r *run) shown(e event, old bool) exec.Row {
 
 // Write implements exec.Writer.
 func (r *run) Write(t exec.Turn, old exec.Row, new []types.Value) (err error) {
-	if t.Refused && r.tx.Isolation < ast.RepeatableRead { // The transaction may have left the state in which it has found the row.
-		return nil
-	}
 	c := r.stage.Changes[t.Change]
 	e := event{eventKind: eventKind{RowChange: c, acted: r.acting}, frame: make(frame, c.Slots), turn: t, line: r.portal.Line()}
 	e.frame[plan.SlotTable] = types.IntValue(int64(cmp.Or(old.Table, c.Relation.OID)))
@@ -169,23 +165,34 @@ func (r *run) Write(t exec.Turn, old exec.Row, new []types.Value) (err error) {
 
 // testRefused tests the new values of a row that is not locked. PostgreSQL locks a row first if a BEFORE trigger is to see it.
 func (r *run) testRefused(e event) error {
-	locksFirst := func(t plan.RowTrigger) bool { return t.Type.Has(catalog.Before) && t.Type.Has(catalog.ForEachRow) }
-	if e.Event != catalog.OnUpdate || e.Members != nil || !e.Relation.Stored() || slices.ContainsFunc(e.Triggers, locksFirst) {
+	if e.Event != catalog.OnUpdate {
 		return nil
+	}
+	e, err := r.descend(e)
+	if err != nil || !e.Relation.Stored() || slices.ContainsFunc(e.Triggers, plan.RowTrigger.BeforeEachRow) {
+		return err
 	}
 	if err := r.generate(e); err != nil {
 		return err
 	}
+	if strays, outside := r.strays(e); strays || outside != nil {
+		return nil
+	}
+	return r.verify(e)
+}
+
+// testOldNulls tests all NOT NULL columns of an updated row, if the snapshot may have that row from before one of these constraints.
+func (r *run) testOldNulls(e event) error {
+	if e.Event != catalog.OnUpdate || !slices.Contains(r.oldNulls, e.Relation.OID) {
+		return nil
+	}
 	row, err := r.wholeRow(e)
-	for i := 0; err == nil && i < len(row); i++ { // The snapshot may be older than a NOT NULL of any column.
+	for i := 0; err == nil && i < len(row); i++ {
 		if c := e.Columns[i]; c.NotNull && !c.IsVirtual() && row[i].IsNull() {
 			err = e.NullViolation(r.plan.Catalog, i, row, r.tx.ValueEnv(r.plan.Catalog))
 		}
 	}
-	if err != nil {
-		return err
-	}
-	return r.verify(e)
+	return err
 }
 
 // turn changes one row.
@@ -257,6 +264,9 @@ func (r *run) generate(e event) error {
 // verify tests the constraints that need no other row, and computes the hidden columns.
 func (r *run) verify(e event) error {
 	if err := r.test(e, e.Domains); err != nil {
+		return err
+	}
+	if err := r.testOldNulls(e); err != nil {
 		return err
 	}
 	for _, i := range e.NotNull {
