@@ -13,7 +13,8 @@ import (
 //
 // PostgreSQL locks a row, then its new keys, and only then the next row. Here a batch of rows is locked in one message, and their keys in a second
 // one. To wait for a key with the locks of later rows could close a circle that PostgreSQL does not have. So a statement that has had no effect yet
-// gives up these rows, waits, and runs again on the state that it began with.
+// gives up these rows, waits, and runs again on the state that it began with. Any other statement pays with more messages: it locks its
+// first rows and their keys in turn (rowlocks.Stride).
 
 // errLockedAhead ends the run of an UPDATE that has given up rows, after its wait.
 var errLockedAhead = errors.New("the statement has given up the locks of its later rows")

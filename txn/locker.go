@@ -86,7 +86,7 @@ type locking struct {
 
 // Stride implements exec.Locker.
 func (l *locker) Stride() int {
-	if !l.portal.interleaves {
+	if p := l.portal.Plan; !l.portal.interleaves && (!p.RekeysSeveral || p.Repeatable) {
 		return 0
 	}
 	return l.stride.Next(l.tx.locks)
@@ -94,6 +94,11 @@ func (l *locker) Stride() int {
 
 // Lock implements exec.Locker.
 func (l *locker) Lock(b *exec.Batch) error {
+	if l.portal.Plan.RekeysSeveral && b.Marks[0].Changes {
+		if err := l.tx.WriteHeldBack(); err != nil {
+			return err
+		}
+	}
 	err := l.lock(b)
 	b.Refused = l.tx.oneSnapshot() && pgerr.Code(err) == pgerr.SerializationFailure
 	return err

@@ -158,7 +158,7 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 		return t.runQuery(ctx, p)
 	case p.Plan.GoesByLocks() && !p.Plan.InsertsValues() && !t.oneSnapshot():
 		return t.changeByKey(ctx, p)
-	case p.Plan.RekeysSeveral:
+	case p.Plan.Repeatable:
 		return t.runUpdate(ctx, p)
 	}
 	return t.runModify(ctx, p)

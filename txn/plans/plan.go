@@ -40,8 +40,9 @@ type Plan struct {
 	// ChildAndParent tells that the table of a write which may be optimistic is at both ends of foreign keys. Apply only counts violations, so a new
 	// row that is the parent of an old orphan would make up for the parent that it lacks itself.
 	ChildAndParent bool
-	// RekeysSeveral tells that a write may give several stored rows new unique keys, and can begin again unnoticed until it stores the first of them.
-	RekeysSeveral bool
+	// RekeysSeveral tells that a write may give several stored rows new unique keys. Repeatable tells that such a write can begin again
+	// unnoticed until it stores the first of these rows.
+	RekeysSeveral, Repeatable bool
 
 	Kin
 
@@ -124,7 +125,8 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 				p.ChildAndParent = p.ChildAndParent || (st.Temporary || len(part.Parents) > 0) && len(cat.ReferencingForeignKeys(st.Target)) > 0
 			}
 		}
-		p.RekeysSeveral = p.rekeysSeveral()
+		p.RekeysSeveral = !st.Bounded && slices.ContainsFunc(st.Modify.Parts, rekeys)
+		p.Repeatable = p.RekeysSeveral && p.isRepeatable()
 	}
 	return p
 }

@@ -196,14 +196,19 @@ func (p *Plan) OnlyQueries() bool {
 	return p.Modify == nil && (p.Kind == plan.Read || p.Kind == plan.Copy)
 }
 
-// rekeysSeveral computes Plan.RekeysSeveral.
-func (p *Plan) rekeysSeveral() bool {
+// rekeys tells whether a part of a write may give the rows that its statement has found new unique keys.
+func rekeys(part *plan.Statement) bool {
+	return len(part.Keys) > 0 && part.Effects.Has(effect.Updates) && !part.MeetsRivals
+}
+
+// isRepeatable computes Plan.Repeatable.
+func (p *Plan) isRepeatable() bool {
 	stages := p.Modify.Stages
-	if p.Bounded || len(stages) != 1 || len(stages[0].Changes) != 1 {
+	if len(stages) != 1 || len(stages[0].Changes) != 1 {
 		return false
 	}
-	change, givesKeys := stages[0].Changes[0], func(part *Plan) bool { return len(part.Keys) > 0 }
-	if change.Event != catalog.OnUpdate || change.Members != nil || !slices.ContainsFunc(p.parts, givesKeys) {
+	change := stages[0].Changes[0]
+	if change.Event != catalog.OnUpdate || change.Members != nil {
 		return false
 	}
 	forStatement := func(t plan.RowTrigger) bool { return !t.Type.Has(catalog.ForEachRow) }
