@@ -82,9 +82,13 @@ func nodeOf(run string) string { return run[:max(strings.LastIndexByte(run, '/')
 
 // passes tells whether a lock is weak and its gate is open. The mutex is held.
 func (c *Client) passes(it Item) bool {
-	g, weak := it.gate()
+	_, weak := it.gate()
+	return weak && !it.behind(c.isClosed)
+}
+
+func (c *Client) isClosed(g gate) bool {
 	_, closed := c.closed[g]
-	return weak && !closed
+	return closed
 }
 
 // Introduce has the leader tell a node that has just started which gates are closed. Without a
@@ -360,8 +364,7 @@ func passedOneOf(gates []gate) func(Item) bool {
 		return nil
 	}
 	return func(it Item) bool {
-		g, weak := it.gate()
-		return weak && slices.Contains(gates, g)
+		return it.behind(func(g gate) bool { return slices.Contains(gates, g) })
 	}
 }
 

@@ -14,6 +14,7 @@ const (
 	readsGate   gate = 1 << 35
 	changesGate gate = 1 << 36
 	commitsGate gate = 1 << 37
+	drawsGate   gate = 1 << 38
 )
 
 // gate returns the gate that a lock passes on the fast path. weak is false where it has none.
@@ -36,6 +37,13 @@ func (it Item) gate() (g gate, weak bool) {
 		return g | commitsGate, true
 	}
 	return 0, false
+}
+
+// behind tells whether a weak lock has to pass one of some gates. A FreshKey has a second gate, which optimistic writes can close
+// without closing their own.
+func (it Item) behind(among func(gate) bool) bool {
+	g, weak := it.gate()
+	return weak && (among(g) || it.Mode == FreshKey && among(g|drawsGate))
 }
 
 // closes yields the gates of the weak locks that a lock excludes.
@@ -66,7 +74,13 @@ func (r *Request) gates(yield func(gate) bool) {
 			continue
 		}
 		for g := range it.closes {
-			if yields := r.Yields && g == gate(it.Key.Relation)|rowsGate; !yields && !yield(g) {
+			if r.Yields && g == gate(it.Key.Relation)|rowsGate {
+				if it.Mode != ForUpdate {
+					continue
+				}
+				g |= drawsGate
+			}
+			if !yield(g) {
 				return
 			}
 		}
@@ -91,5 +105,8 @@ func (o *openings) note(g gate, index raftlog.Index) { o.others = max(o.others, 
 // of returns the entry that a state must contain for a weak lock on the fast path.
 func (o *openings) of(it Item) raftlog.Index {
 	g, _ := it.gate()
+	if it.Mode == FreshKey {
+		return max(o.others, o.each.values[g], o.each.values[g|drawsGate])
+	}
 	return max(o.others, o.each.values[g])
 }

@@ -122,7 +122,7 @@ type Request struct {
 	Want, Width int
 	// Yields tells that the locks leave the gate of rows open, so that a holder of OptimisticWrite
 	// may overtake their owner. It is for such statements themselves while a gate is closed, which
-	// would otherwise keep it closed for each other for ever.
+	// would otherwise keep it closed for each other for ever. The locks still meet a FreshKey.
 	Yields bool
 	// Repeats tells that the owner can begin again without its client noticing.
 	Repeats bool

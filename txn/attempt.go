@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"polyreme/locks"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
@@ -20,7 +21,7 @@ import (
 
 // The commit of held writes
 //
-// Their client has no answer yet, so they can run again unnoticed. An optimistic attempt therefore sends no message but its entry. It runs in the
+// Their client has no answer yet, so they can run again unnoticed. An optimistic attempt therefore mostly sends no message but its entry. It runs in the
 // executor on one state of this node, and locks no row and no key. Its weak locks only say that no block has any in these tables. Apply
 // refuses the entry if a row has another hash, a key is taken, a parent is gone or the schema has changed.
 //
@@ -61,6 +62,8 @@ type attempt struct {
 	// drawn has the values of sequences, which each run gets again. placeholders stands in for them, or is nil.
 	drawn        sequence.Drawn
 	placeholders *placeholder.Set
+	// named has the locks of the keys that an optimistic run has named, and that a block may have drawn.
+	named []locks.Item
 	// before is what the transaction had before the first run.
 	before struct {
 		isolation ast.Isolation
@@ -139,6 +142,9 @@ func (a *attempt) run(ctx context.Context) error {
 		a.validates = true
 		return errRefused
 	}
+	if err := a.lockNamed(ctx); err != nil {
+		return err
+	}
 	if err := t.commit.run(ctx); err != nil {
 		return err
 	}
@@ -148,6 +154,16 @@ func (a *attempt) run(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// lockNamed makes sure that no open block has drawn one of the keys which an optimistic run has named. The lock of a drawn key is weak, so
+// the weak locks of the run cannot tell that. One message serves all its writes.
+func (a *attempt) lockNamed(ctx context.Context) error {
+	g, err := a.tx.request(ctx, locks.Request{Items: a.named, Wait: locks.Fail, Yields: true, Patience: a.tx.settings.CommitTimeout})
+	if g.Outcome == locks.Busy {
+		return a.needLocks()
+	}
+	return err
 }
 
 // chooseLocks decides how the attempt locks, and takes the weak locks of an optimistic one.
@@ -357,7 +373,7 @@ func (a *attempt) undo(ctx context.Context, lost bool) (err error) {
 		t.drawn.values, t.drawn.last = maps.Clone(a.before.current), a.before.last
 	}
 	a.caution, a.drawn = min(a.caution+1, ordinaryLocks), a.drawn.Again()
-	a.guard, a.placeholders, a.results = byLocks, nil, nil
+	a.guard, a.placeholders, a.named, a.results = byLocks, nil, nil, nil
 	if lost || offered { // Its heirs wait for the end of all its locks.
 		t.unlock(0)
 		for i := 0; err == nil && i < len(a.writes); i++ {

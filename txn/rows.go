@@ -42,7 +42,8 @@ func (t *Transaction) Change(ctx context.Context, s Rowset, fill func(*tablewrit
 func (t *Transaction) statementOf(p *Portal, c *plan.RowChange) *tablewriter.Statement {
 	s := &tablewriter.Statement{
 		Table: c.Relation.OID, Unread: c.Unread, Arbiters: c.Arbiters, OnlyInserts: c.Event == catalog.OnInsert, RivalMode: locks.AwaitChange,
-		Describe: func() (*descriptor.Table, []uint32) { return p.Plan.Table, p.Plan.Keys },
+		Describe:   func() (*descriptor.Table, []uint32) { return p.Plan.Table, p.Plan.Keys },
+		ListsNamed: t.attempt.isOptimistic() && p.Plan.NamesDrawnKey && plans.Lockable(c.Relation),
 	}
 	if p.Plan.LocksRivals && p.Plan.Rekeys {
 		s.RivalMode = locks.ForUpdate

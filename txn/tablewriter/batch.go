@@ -62,6 +62,8 @@ type Batch struct {
 	Kept []int64
 	// Unlisted are the locks that COMMIT has to take in the place of those of very many new keys.
 	Unlisted []locks.Item
+	// Named are the locks that Statement.ListsNamed asks for. The writer has not taken them.
+	Named []locks.Item
 
 	round     *round
 	statement *Statement

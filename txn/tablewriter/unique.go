@@ -95,6 +95,8 @@ func (b *Batch) takeKeys(c Change) error {
 // lockKey makes another transaction with the same key wait for the end of this one.
 func (b *Batch) lockKey(c *Change, u *uniqueIndex) {
 	switch drawn := u.drawn && !c.Found; {
+	case b.statement.ListsNamed && !drawn:
+		b.Named = append(b.Named, keyLock(b.round.catalog, u.Definition, u.key, locks.ForUpdate))
 	case !b.shared:
 	case !b.isLarge() && drawn:
 		b.lock(keyLock(b.round.catalog, u.Definition, u.key, locks.FreshKey))

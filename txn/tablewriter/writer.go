@@ -87,6 +87,8 @@ type Statement struct {
 	Describe func() (table *descriptor.Table, given []uint32)
 	// OnlyInserts tells that no row has an old version.
 	OnlyInserts bool
+	// ListsNamed tells that the host will lock the keys which are not drawn, although it takes no other locks.
+	ListsNamed bool
 	// Unread marks the columns that Row.Old and Row.New have no values for. They keep the stored ones. It may be nil.
 	Unread []bool
 	// References are the foreign keys whose parents are locked together with the new keys.
