@@ -89,7 +89,7 @@ func appendEntry(dst []byte, version Version, e *Entry) []byte {
 		dst = binary.AppendUvarint(dst, e.Request.Sequence)
 	}
 	if flags >= entryHasDatabase {
-		dst = appendBrought(dst, flags, e)
+		dst = appendBrought(dst, version, flags, e)
 	}
 	dst = binary.AppendVarint(dst, e.Moment.Time)
 	dst = append(dst, e.Moment.Seed[:]...)
@@ -114,7 +114,7 @@ func appendEntry(dst []byte, version Version, e *Entry) []byte {
 const VerbFirst = len("INSERT")
 
 // appendBrought appends what an entry brings of its session and of where it ran.
-func appendBrought(dst []byte, flags uint64, e *Entry) []byte {
+func appendBrought(dst []byte, version Version, flags uint64, e *Entry) []byte {
 	if flags&entryHasDatabase != 0 {
 		dst = binary.AppendUvarint(dst, uint64(e.Database))
 	}
@@ -139,13 +139,13 @@ func appendBrought(dst []byte, flags uint64, e *Entry) []byte {
 	if flags&entryHasWrites != 0 {
 		dst = binary.AppendUvarint(dst, uint64(len(e.Writes)))
 		for _, table := range e.Writes {
-			dst = binary.AppendUvarint(dst, uint64(table))
+			dst = binary.AppendUvarint(dst, uint64(relationIn(version, table)))
 		}
 	}
 	if flags&entryHasConditions != 0 {
 		dst = binary.AppendUvarint(dst, uint64(len(e.Unchanged)))
 		for _, c := range e.Unchanged {
-			dst = binary.AppendUvarint(binary.AppendUvarint(dst, uint64(c.Relation)), uint64(c.Index))
+			dst = binary.AppendUvarint(binary.AppendUvarint(dst, uint64(relationIn(version, c.Relation))), uint64(c.Index))
 		}
 	}
 	if flags&entryHasNote != 0 {

@@ -54,7 +54,8 @@ const (
 
 	// Those of format 8.
 
-	TreeWrites // apply writes rows through cursors, and the entry brings all keys that need an expression
+	TreeWrites    // apply writes rows through cursors, and the entry brings all keys that need an expression
+	LongNodeMarks // nodes are told apart by millions of marks
 
 	featureCount
 )
@@ -93,7 +94,8 @@ var formats = [featureCount]Version{
 	RowVersions:       Version7,
 	TypedRowChanges:   Version7,
 
-	TreeWrites: Version8,
+	TreeWrites:    Version8,
+	LongNodeMarks: Version8,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

@@ -1,8 +1,8 @@
 package sqlfsm
 
 import (
+	"fmt"
 	"slices"
-	"strconv"
 
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -15,7 +15,8 @@ import (
 // stand for nodes (raftlog.NodeMark).
 const writtenDefinition = `CREATE TABLE polyreme_written(relation INTEGER PRIMARY KEY, idx INTEGER NOT NULL) STRICT`
 
-var nodeMarksEnd = strconv.Itoa(raftlog.NodeMarksEnd)
+// ofNodes is the condition for the rows that stand for nodes.
+var ofNodes = fmt.Sprintf("(relation > 0 AND relation < %d OR relation BETWEEN %d AND %d)", raftlog.ShortMarksEnd, raftlog.FirstLongMark, raftlog.LastLongMark)
 
 // written is the applier's part.
 type written struct {
@@ -30,7 +31,7 @@ func (w *written) load(conn *sqlite.Conn) error {
 	if *w = (written{exists: exists}); !exists {
 		return err
 	}
-	marked, err := conn.QueryInt64("SELECT ifnull(max(idx), 0) FROM polyreme_written WHERE relation > 0 AND relation < " + nodeMarksEnd)
+	marked, err := conn.QueryInt64("SELECT ifnull(max(idx), 0) FROM polyreme_written WHERE " + ofNodes)
 	w.marked = raftlog.Index(marked)
 	return err
 }
@@ -74,7 +75,7 @@ func (w *written) flush(conn *sqlite.Conn, index raftlog.Index) error {
 // broken returns the number of the first condition that does not hold, or -1.
 func (w *written) broken(conn *sqlite.Conn, conditions []raftlog.Condition) (int, error) {
 	for i, c := range conditions {
-		if slices.Contains(w.pending, c.Relation) {
+		if slices.ContainsFunc(w.pending, c.Concerns) {
 			return i, nil
 		} else if raftlog.IsNodeMark(c.Relation) && c.Index >= w.marked {
 			continue
@@ -87,7 +88,11 @@ func (w *written) broken(conn *sqlite.Conn, conditions []raftlog.Condition) (int
 }
 
 func writtenAfter(conn *sqlite.Conn, c raftlog.Condition) (bool, error) {
-	later, err := conn.Prepare("SELECT 1 FROM polyreme_written WHERE relation = ?1 AND idx > ?2")
+	rows := "relation = ?1"
+	if raftlog.IsNodeMark(c.Relation) {
+		rows = ofNodes
+	}
+	later, err := conn.Prepare("SELECT relation FROM polyreme_written WHERE idx > ?2 AND " + rows)
 	if err != nil {
 		return false, err
 	}
@@ -95,7 +100,11 @@ func writtenAfter(conn *sqlite.Conn, c raftlog.Condition) (bool, error) {
 	if err := later.BindAll([]types.Value{types.IntValue(int64(c.Relation)), types.IntValue(int64(c.Index))}); err != nil {
 		return false, err
 	}
-	return later.Step()
+	for {
+		if more, err := later.Step(); !more || c.Concerns(uint32(later.ColumnInt64(0))) {
+			return more, err
+		}
+	}
 }
 
 // forgetDropped deletes the rows of tables that are gone.
@@ -103,5 +112,5 @@ func (w *written) forgetDropped(conn *sqlite.Conn) error {
 	if catalogs, err := conn.HasTable("pg_class"); !w.exists || !catalogs {
 		return err
 	}
-	return conn.Exec("DELETE FROM polyreme_written WHERE relation >= " + nodeMarksEnd + " AND relation NOT IN (SELECT oid FROM pg_class)")
+	return conn.Exec("DELETE FROM polyreme_written WHERE relation > 0 AND NOT " + ofNodes + " AND relation NOT IN (SELECT oid FROM pg_class)")
 }
