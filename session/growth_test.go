@@ -309,19 +309,49 @@ func TestGrowthOfQueues(t *testing.T) {
 func TestGrowthBesideAMigration(t *testing.T) {
 	n := sqltest.Start(t, 1).Nodes[0]
 	block, other := n.Connect(), n.Connect()
-	allocations := func(conn *pgconn.PgConn, sql string) uint64 {
-		var before, after runtime.MemStats
-		runtime.ReadMemStats(&before)
-		must(t, conn, sql)
-		runtime.ReadMemStats(&after)
-		return after.Mallocs - before.Mallocs
-	}
 	const migration = `DO $$ BEGIN FOR i IN 1..60 LOOP EXECUTE 'CREATE TABLE %s' || i || ' (id serial PRIMARY KEY)'; END LOOP; END $$`
-	making := allocations(block, "BEGIN; "+fmt.Sprintf(migration, "own"))
+	making := allocationsOf(t, block, "BEGIN; "+fmt.Sprintf(migration, "own"))
 	must(t, other, fmt.Sprintf(migration, "other"))
 	must(t, other, "TABLE other1")
-	if following := allocations(block, "SELECT"); following > 2*making {
+	if following := allocationsOf(t, block, "SELECT"); following > 2*making {
 		t.Errorf("%d allocations to follow the other migration, and %d for the own one", following, making)
 	}
 	must(t, block, "COMMIT")
+}
+
+// allocationsOf counts those of the process during a statement.
+func allocationsOf(t *testing.T, conn *pgconn.PgConn, sql string) uint64 {
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	must(t, conn, sql)
+	runtime.ReadMemStats(&after)
+	return after.Mallocs - before.Mallocs
+}
+
+// To follow unrelated DDL costs a migration the same, however much it has done.
+func TestGrowthOfAMigration(t *testing.T) {
+	n := sqltest.Start(t, 1).Nodes[0]
+	block, other := n.Connect(), n.Connect()
+	must(t, block, "BEGIN")
+	following := func(tables int) (sum uint64) {
+		const probe = "SELECT oid FROM pg_class WHERE relname = 'other'"
+		must(t, block, fmt.Sprintf(`DO $$ BEGIN FOR i IN 1..%d LOOP EXECUTE 'CREATE TABLE own%[1]d_' || i || ' (id serial PRIMARY KEY)'; END LOOP; END $$`, tables))
+		must(t, block, probe)
+		for _, ddl := range []string{
+			"CREATE SCHEMA s; CREATE TYPE s.mood AS ENUM ('ok'); CREATE TABLE other (id serial PRIMARY KEY, m s.mood)",
+			"CREATE FUNCTION s.f() RETURNS int RETURN 1; ALTER TABLE other ADD n int DEFAULT s.f(); CREATE INDEX ON other (n)",
+			"GRANT SELECT ON other TO PUBLIC; COMMENT ON TABLE other IS 'theirs'",
+			"DROP TABLE other; DROP SCHEMA s CASCADE",
+		} {
+			must(t, other, ddl)
+			must(t, other, probe)
+			sum += allocationsOf(t, block, probe)
+		}
+		return sum
+	}
+	if short, long := following(2), following(100); long > 2*short {
+		t.Errorf("%d allocations after 2 tables, and %d after 100 more", short, long)
+	}
+	must(t, block, "COMMIT")
+	sqltest.Expect(t, other, "SELECT count(*) FROM pg_tables WHERE tablename LIKE 'own%'", "102")
 }

@@ -180,6 +180,9 @@ func (cm *committer) beforeEntry(ctx context.Context) error {
 	if !t.changes.Writes() {
 		return nil
 	}
+	if err := t.changes.Settle(); err != nil {
+		return asSchemaConflict(err)
+	}
 	t.changes.Format = t.node.Store.Version()
 	if t.xact != 0 { // The log's refusal would be the outcome of its id.
 		if err := t.hot.confirm(ctx); err != nil {

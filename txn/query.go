@@ -140,7 +140,7 @@ func (t *Transaction) withCatalogRows(ctx context.Context, v view, cat *catalog.
 	if v.at.ddl.Statements == nil && v.at.ddl.Local.Relations() == nil {
 		return v.Changes, nil
 	}
-	v.at.ddl.Stored = min(v.Index, t.node.Store.Written(catalog.PgClassOID))
+	v.at.ddl.Stored, v.at.ddl.Schema = min(v.Index, t.node.Store.Written(catalog.PgClassOID)), uint64(v.state.Schema)
 	var rows writebuffer.View
 	err := t.watching(ctx, v.state, func() error {
 		return resultset.Source{Reader: v.Reader}.Read(func(stored storage.Snapshot) (err error) {

@@ -111,3 +111,12 @@ func (c *Catalog) with(by *changes, version uint64, nextOID uint32) *Catalog {
 	}
 	return next
 }
+
+// objects returns the OIDs of those that are changed, made or dropped.
+func (by *changes) objects() []uint32 {
+	oids := slices.Concat(sortedKeys(by.relations), sortedKeys(by.schemas), sortedKeys(by.functions), sortedKeys(by.extensions), sortedKeys(by.entities))
+	for _, oid := range sortedKeys(by.types) {
+		oids = append(oids, uint32(oid))
+	}
+	return oids
+}

@@ -16,8 +16,11 @@ type Others struct {
 }
 
 // ChangedAfter returns the objects that were made or changed after a version.
-func (c *Catalog) ChangedAfter(version uint64) Others {
-	others := Others{c.changedAfter(version), map[UniqueName]uint32{}, map[Need][]uint32{}}
+func (c *Catalog) ChangedAfter(version uint64) Others { return c.others(c.changedAfter(version)) }
+
+// others indexes some objects of the catalog.
+func (c *Catalog) others(oids []uint32) Others {
+	others := Others{oids, map[UniqueName]uint32{}, map[Need][]uint32{}}
 	for _, oid := range others.OIDs {
 		w := rowWriter{level: c.Level}
 		w.object(c, oid)

@@ -68,13 +68,7 @@ func (r *Relation) uses(in *Catalog) []uint32 {
 
 // Changed returns the relations, schemas, types and functions that are changed, made or dropped, in order.
 func (e *Edit) Changed() []uint32 {
-	changed := append(sortedKeys(e.relations), sortedKeys(e.schemas)...)
-	for _, oid := range sortedKeys(e.types) {
-		changed = append(changed, uint32(oid))
-	}
-	changed = append(changed, sortedKeys(e.functions)...)
-	changed = append(changed, sortedKeys(e.extensions)...)
-	changed = append(changed, sortedKeys(e.entities)...)
+	changed := e.objects()
 	if e.shared != nil {
 		changed = append(changed, SharedRelation)
 	}

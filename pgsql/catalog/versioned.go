@@ -35,6 +35,14 @@ func (m *versioned[K, V]) next() *versioned[K, V] {
 
 // get returns the value of k, or the zero value.
 func (m *versioned[K, V]) get(k K) (v V) {
+	if n := m.find(k); n != nil {
+		return n.value
+	}
+	return v
+}
+
+// find returns the node of k, or nil.
+func (m *versioned[K, V]) find(k K) *node[K, V] {
 	for n := m.root; n != nil; {
 		switch c := m.compare(k, n.key); {
 		case c < 0:
@@ -42,10 +50,10 @@ func (m *versioned[K, V]) get(k K) (v V) {
 		case c > 0:
 			n = n.right
 		default:
-			return n.value
+			return n
 		}
 	}
-	return v
+	return nil
 }
 
 // all yields the entries in the order of their keys.
@@ -161,3 +169,26 @@ func (n *node[K, V]) tall() int8 {
 }
 
 func (n *node[K, V]) measure() { n.height = 1 + max(n.left.tall(), n.right.tall()) }
+
+// differences returns the values of a later version that an earlier one has not, and the zero value for each key that is gone. It
+// passes over the nodes that the two share.
+func differences[K comparable, V any](earlier, later *versioned[K, V], same func(a, b V) bool) map[K]V {
+	changed := map[K]V{}
+	var visit func(n *node[K, V], other *versioned[K, V])
+	visit = func(n *node[K, V], other *versioned[K, V]) {
+		if n == nil {
+			return
+		}
+		twin := other.find(n.key)
+		if twin == n {
+			return
+		} else if twin == nil || !same(n.value, twin.value) {
+			changed[n.key] = later.get(n.key)
+		}
+		visit(n.left, other)
+		visit(n.right, other)
+	}
+	visit(earlier.root, later)
+	visit(later.root, earlier)
+	return changed
+}

@@ -40,3 +40,6 @@ func (st *Statement) Rebase(newer *catalog.Catalog, lately catalog.Others) (_ *S
 	next.edit.ReliesOn(next.rely)
 	return &next, nil
 }
+
+// AddTo adds what the statement has touched to the footprint of its transaction.
+func (st *Statement) AddTo(f *catalog.Footprint) { f.Add(st.edit, st.ReadsRelations) }

@@ -23,7 +23,9 @@ import (
 // Content is what the system catalogs are to show.
 type Content struct {
 	// Stored is the last entry that has changed the system catalogs of the snapshot.
-	Stored     raftlog.Index
+	Stored raftlog.Index
+	// Schema is the version of the snapshot's catalog.
+	Schema     uint64
 	Statements []*changeset.Statement
 	Local      *local.State
 }
@@ -33,6 +35,8 @@ type Rows struct {
 	// buffer is never in a file, so it needs no Close while queries still read it.
 	buffer *writebuffer.Buffer
 	stored raftlog.Index
+	// followed is Content.isFollowed for the snapshot in which the buffer has found its rows.
+	followed bool
 	// statements is how many the buffer has, and last is the last of them.
 	statements int
 	last       *changeset.Statement
@@ -41,9 +45,10 @@ type Rows struct {
 
 // View returns one that shows some content over a snapshot. cat has the definitions of the system catalogs.
 func (r *Rows) View(c Content, cat *catalog.Catalog, under storage.Snapshot, schema writebuffer.Schema) (writebuffer.View, error) {
-	if r.buffer == nil || r.stored != c.Stored || r.statements > len(c.Statements) || r.statements > 0 && c.Statements[r.statements-1] != r.last {
-		*r = Rows{buffer: writebuffer.New(new(spill.Space), math.MaxInt64), stored: c.Stored}
+	if !r.leadsTo(c) {
+		*r = Rows{buffer: writebuffer.New(new(spill.Space), math.MaxInt64)}
 	}
+	r.stored, r.followed = c.Stored, c.isFollowed()
 	var operations []catalog.Op
 	for _, st := range c.Statements[r.statements:] {
 		if st.Plan.Replica != nil { // The same rows are about to come again.
@@ -65,6 +70,24 @@ func (r *Rows) View(c Content, cat *catalog.Catalog, under storage.Snapshot, sch
 		}
 	}
 	return r.buffer.View(), nil
+}
+
+// leadsTo tells whether some content only adds to the buffer. Others have changed none of its stored rows if the
+// transaction has followed their DDL and has kept its statements.
+func (r *Rows) leadsTo(c Content) bool {
+	if r.buffer == nil || r.statements > len(c.Statements) || r.statements > 0 && c.Statements[r.statements-1] != r.last {
+		return false
+	}
+	return r.stored == c.Stored || r.stored < c.Stored && r.followed && c.isFollowed()
+}
+
+// isFollowed tells whether the DDL of the transaction lies on the catalog of the snapshot.
+func (c Content) isFollowed() bool {
+	if len(c.Statements) == 0 {
+		return false
+	}
+	base := c.Statements[len(c.Statements)-1].Schema.Base
+	return base != nil && base.Version == c.Schema
 }
 
 // editor changes rows of the system catalogs in a buffer.

@@ -31,6 +31,9 @@ type Set struct {
 	// Replaced is nil unless COMMIT has sent tables ahead.
 	Replaced *Replaced
 
+	// footprint is that of all statements. A rollback leaves it. settled tells that Settle was called.
+	footprint catalog.Footprint
+	settled   bool
 	// unclaimed has the tables of SkipClaims. A rollback leaves them.
 	unclaimed map[uint32]bool
 	// notified has channels and payloads in turn.

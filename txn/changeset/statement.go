@@ -87,6 +87,7 @@ func (s *Set) Add(st *Statement) {
 	s.numbered++
 	s.Statements = append(s.Statements, st)
 	s.MayWrite(st.Tables...)
+	p.AddTo(&s.footprint)
 	for _, oid := range p.Changes {
 		if p.Catalog.Replicated().RelationByOID(oid) == nil && p.NewCatalog.RelationByOID(oid) != nil {
 			s.Made = with(s.Made, oid)
@@ -94,29 +95,52 @@ func (s *Set) Add(st *Statement) {
 	}
 }
 
-// Follow lays the edits of the transaction over a catalog that others have made, if that is a newer one. The error is catalog.ErrConflict if
-// the two do not go together.
+// Follow has the schema of the transaction take in a catalog that others have made, if that is a newer one. The error is
+// catalog.ErrConflict if the two do not go together. The plans of the statements may stay behind until Settle.
 func (s *Set) Follow(cat *catalog.Catalog) error {
 	if err := s.tallies.follow(cat); err != nil {
 		return err
 	}
+	now := s.Schema()
+	if now.Base == nil {
+		return s.rebase(cat, catalog.Others{})
+	} else if now.Base.Version >= cat.Version {
+		return nil
+	}
+	if !s.settled {
+		if merged := s.footprint.Absorb(now.Catalog, now.Base, cat); merged != nil {
+			s.Statements[len(s.Statements)-1].Schema = Schema{cat, merged}
+			return nil
+		}
+	}
+	return s.rebase(cat, cat.ChangedAfter(now.Base.Version))
+}
+
+// Settle comes before COMMIT uses the plans of the statements. From then on these are for the catalog that was followed last.
+func (s *Set) Settle() error {
+	s.settled = true
+	if base := s.Schema().Base; base != nil {
+		return s.rebase(base, catalog.Others{})
+	}
+	return nil
+}
+
+// rebase lays each statement over a catalog. The edits have not been checked against others yet.
+func (s *Set) rebase(cat *catalog.Catalog, others catalog.Others) error {
 	if len(s.Statements) == 0 || s.Statements[0].Plan.Version >= cat.Version {
 		return nil
 	}
 	var schema Schema
-	var others catalog.Others
-	base, rebased := s.Schema().Base, slices.Clone(s.Statements)
-	if base != nil {
-		others = cat.ChangedAfter(base.Version)
-	}
+	rebased := slices.Clone(s.Statements)
 	for i, st := range s.Statements {
-		if cmp.Or(st.Schema.Base, st.Plan.Catalog).Version >= cat.Version {
+		if schema.Base == nil && st.Plan.Version >= cat.Version {
 			break
 		}
 		p, err := st.Plan.Rebase(cmp.Or(schema.Catalog, cat), others)
 		if err != nil {
 			return err
 		}
+		p.AddTo(&s.footprint)
 		schema, rebased[i] = schema.after(p), new(*st)
 		rebased[i].Plan, rebased[i].Schema = p, schema
 	}
