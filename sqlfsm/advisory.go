@@ -278,7 +278,7 @@ func (d *advisory) overtake(h raftlog.AdvisoryHolder, l raftlog.AdvisoryLock) er
 		}
 		row.place = -1
 		d.changes.rows = append(d.changes.rows, advisoryChange{row: row})
-		if err := runWith(d.conn, "UPDATE polyreme_advisory SET place = ?2 WHERE id = ?1", types.IntValue(row.ID), types.IntValue(row.place)); err != nil {
+		if err := d.conn.Run("UPDATE polyreme_advisory SET place = ?2 WHERE id = ?1", types.IntValue(row.ID), types.IntValue(row.place)); err != nil {
 			return err
 		}
 	}
@@ -327,7 +327,7 @@ func (d *advisory) wake(l raftlog.AdvisoryLock) error {
 		return err
 	}
 	for _, i := range grants {
-		if err := runWith(d.conn, "UPDATE polyreme_advisory SET waiting = 0 WHERE id = ?1", types.IntValue(rows[i].ID)); err != nil {
+		if err := d.conn.Run("UPDATE polyreme_advisory SET waiting = 0 WHERE id = ?1", types.IntValue(rows[i].ID)); err != nil {
 			return err
 		}
 		d.changes.rows = append(d.changes.rows, advisoryChange{row: rows[i]})
@@ -396,7 +396,7 @@ func (d *advisory) insert(row *AdvisoryRow) error {
 	h, l := row.Holder, row.Lock
 	d.count++
 	d.changes.rows = append(d.changes.rows, advisoryChange{row: *row})
-	return runWith(d.conn, "INSERT INTO polyreme_advisory("+advisoryColumns+") VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)",
+	return d.conn.Run("INSERT INTO polyreme_advisory("+advisoryColumns+") VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)",
 		types.IntValue(row.ID), types.TextValue(h.Node), types.IntValue(h.Run), types.IntValue(h.Session), types.IntValue(row.PID),
 		types.IntValue(l.Key), keySpace(l), types.BoolValue(l.Shared), types.BoolValue(!row.Granted),
 		types.IntValue(row.place), types.IntValue(row.Asked))
@@ -405,5 +405,5 @@ func (d *advisory) insert(row *AdvisoryRow) error {
 func (d *advisory) remove(row *AdvisoryRow) error {
 	d.count--
 	d.changes.rows = append(d.changes.rows, advisoryChange{row: *row, gone: true})
-	return runWith(d.conn, "DELETE FROM polyreme_advisory WHERE id = ?1", types.IntValue(row.ID))
+	return d.conn.Run("DELETE FROM polyreme_advisory WHERE id = ?1", types.IntValue(row.ID))
 }

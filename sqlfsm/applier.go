@@ -263,12 +263,12 @@ func (a *applier) entries(logs []*raft.Log, results []any) error {
 func (a *applier) writeApplied(configured bool) error {
 	at := &a.applied
 	if configured {
-		if err := runWith(a.writer.conn, "UPDATE polyreme_applied SET configuration_index = ?1, configuration = ?2 WHERE id = 1",
+		if err := a.writer.conn.Run("UPDATE polyreme_applied SET configuration_index = ?1, configuration = ?2 WHERE id = 1",
 			types.IntValue(int64(at.configurationIndex)), types.BlobValue(at.configuration)); err != nil {
 			return err
 		}
 	}
-	return runWith(a.writer.conn, "UPDATE polyreme_applied SET idx = ?1, term = ?2, clock = ?3, schema = ?4 WHERE id = 1",
+	return a.writer.conn.Run("UPDATE polyreme_applied SET idx = ?1, term = ?2, clock = ?3, schema = ?4 WHERE id = 1",
 		types.IntValue(int64(at.index)), types.IntValue(int64(at.term)), types.IntValue(at.clock),
 		types.IntValue(int64(a.versions.schema())))
 }

@@ -113,7 +113,7 @@ func (x *executor) appendToBuild(op *raftlog.Operation) error {
 	case err != nil:
 		return err
 	case op.Kind == raftlog.OpKeepPart && len(p) == 1:
-		return runWith(x.conn, "INSERT INTO "+b.parts()+" VALUES (?1)", p[0])
+		return x.conn.Run("INSERT INTO "+b.parts()+" VALUES (?1)", p[0])
 	case op.Kind != raftlog.OpFillTree || len(p) != 2:
 		return errMalformedTrees
 	}
@@ -140,7 +140,7 @@ func (x *executor) afterParts(b Build, end []byte) (whole []byte, err error) {
 		case whole == nil:
 			return end, nil
 		default:
-			return append(whole, end...), runWith(x.conn, "DELETE FROM "+b.parts())
+			return append(whole, end...), x.conn.Run("DELETE FROM " + b.parts())
 		}
 	}
 }

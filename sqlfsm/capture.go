@@ -140,7 +140,7 @@ func (c *capture) insert(k *chunk) error {
 
 // run runs a statement of the state machine's own amid an operation.
 func (c *capture) run(sql string, params ...types.Value) error {
-	return c.writer.conn.Unmetered(func() error { return runWith(c.writer.conn, sql, params...) })
+	return c.writer.conn.Unmetered(func() error { return c.writer.conn.Run(sql, params...) })
 }
 
 // settle follows each proposal, outside of its savepoint. It writes the last transactions if no further one can join them.
@@ -212,16 +212,16 @@ func (c *capture) number(r *changes.Relation) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	last, err := queryRow(conn, "SELECT number, definition FROM polyreme_decoded WHERE relation = ?1 AND until = 0", 2, oid)
+	last, err := conn.QueryRow("SELECT number, definition FROM polyreme_decoded WHERE relation = ?1 AND until = 0", oid)
 	if err != nil {
 		return 0, err
 	} else if last != nil && bytes.Equal(last[1].Bytes, definition) {
 		return last[0].Int64(), nil
 	}
-	if err := runWith(conn, "UPDATE polyreme_decoded SET until = ?2 WHERE relation = ?1 AND until = 0", oid, types.IntValue(c.lsn()+int64(len(c.records)))); err != nil {
+	if err := conn.Run("UPDATE polyreme_decoded SET until = ?2 WHERE relation = ?1 AND until = 0", oid, types.IntValue(c.lsn()+int64(len(c.records)))); err != nil {
 		return 0, err
 	}
-	err = runWith(conn, "INSERT INTO polyreme_decoded VALUES (NULL, ?1, 0, ?2)", oid, types.BlobValue(definition))
+	err = conn.Run("INSERT INTO polyreme_decoded VALUES (NULL, ?1, 0, ?2)", oid, types.BlobValue(definition))
 	return conn.LastInsertRowID(), err
 }
 
@@ -342,12 +342,12 @@ func (c *capture) before(op *raftlog.Operation) error {
 		return nil
 	}
 	return c.writer.conn.Unmetered(func() error {
-		old, err := queryRow(c.writer.conn, "SELECT place, old FROM polyreme_moving ORDER BY place LIMIT 1", 2)
+		old, err := c.writer.conn.QueryRow("SELECT place, old FROM polyreme_moving ORDER BY place LIMIT 1")
 		if old == nil {
 			return err
 		}
 		c.moving = old[1].Bytes
-		return runWith(c.writer.conn, "DELETE FROM polyreme_moving WHERE place = ?1", old[0])
+		return c.writer.conn.Run("DELETE FROM polyreme_moving WHERE place = ?1", old[0])
 	})
 }
 

@@ -80,7 +80,7 @@ func (c *ChangeReader) Read(ctx context.Context) (records []changes.Record, err 
 }
 
 func (c *ChangeReader) read(conn *sqlite.Conn) (records []changes.Record, err error) {
-	switch slot, err := queryRow(conn, "SELECT lost FROM polyreme_slot WHERE name = ?1", 1, types.TextValue(c.slot)); {
+	switch slot, err := conn.QueryRow("SELECT lost FROM polyreme_slot WHERE name = ?1", types.TextValue(c.slot)); {
 	case err != nil:
 		return nil, err
 	case slot == nil:
@@ -155,7 +155,7 @@ func (c *ChangeReader) decode(conn *sqlite.Conn, records []changes.Record, lsn i
 
 // commitAfter returns the LSN of the last record of the transaction that goes on after a chunk.
 func commitAfter(conn *sqlite.Conn, chunk int64) (changes.LSN, error) {
-	last, err := queryRow(conn, "SELECT commit_lsn FROM polyreme_change WHERE lsn > ?1 AND commit_lsn <> 0 ORDER BY lsn LIMIT 1", 1, types.IntValue(chunk))
+	last, err := conn.QueryRow("SELECT commit_lsn FROM polyreme_change WHERE lsn > ?1 AND commit_lsn <> 0 ORDER BY lsn LIMIT 1", types.IntValue(chunk))
 	if last == nil {
 		return 0, cmp.Or(err, fmt.Errorf("%w: a transaction of the change stream has no end", raftlog.ErrCorrupt))
 	}
@@ -166,7 +166,7 @@ func (c *ChangeReader) relation(conn *sqlite.Conn, number int64) (*changes.Relat
 	if r := c.relations[number]; r != nil {
 		return r, nil
 	}
-	row, err := queryRow(conn, "SELECT definition FROM polyreme_decoded WHERE number = ?1", 1, types.IntValue(number))
+	row, err := conn.QueryRow("SELECT definition FROM polyreme_decoded WHERE number = ?1", types.IntValue(number))
 	if row == nil {
 		return nil, cmp.Or(err, fmt.Errorf("%w: the change stream lacks the definition of a table", raftlog.ErrCorrupt))
 	}

@@ -81,7 +81,7 @@ func (x *executor) fillColumn(op *raftlog.Operation) error {
 	}
 	var row []types.Value
 	if err = query.BindAll(op.Params[2:]); err == nil {
-		row, err = firstRow(query, 1)
+		row, err = query.NextRow()
 	}
 	if query.Release(); row == nil {
 		return err

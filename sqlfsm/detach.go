@@ -32,7 +32,7 @@ func Detach(path string, key *atrest.Key, meta raft.SnapshotMeta, now int64) err
 		err := errors.Join(
 			conn.Exec(`DELETE FROM polyreme_session; DELETE FROM polyreme_outcome; DELETE FROM polyreme_stage;
 				DELETE FROM polyreme_advisory WHERE node <> ''`),
-			runWith(conn, `INSERT INTO polyreme_xact_range(first, node, drawn)
+			conn.Run(`INSERT INTO polyreme_xact_range(first, node, drawn)
 				SELECT max(ifnull(max(first), 0) + ?1, ?2), '', ?2 FROM polyreme_xact_range`, types.IntValue(xactLeapMin), types.IntValue(now)),
 			conn.Exec(forgetStreamSQL), disableSubscriptions(conn), setPlace(conn, meta), endOldWork(conn))
 		if err != nil {
@@ -49,8 +49,8 @@ func endOldWork(conn *sqlite.Conn) error {
 	}
 	named := func(name string) types.Value { return types.TextValue(name + "=*") }
 	return errors.Join(
-		runWith(conn, "DELETE FROM polyreme_setting WHERE setting GLOB ?1 OR setting GLOB ?2 OR setting GLOB ?3",
+		conn.Run("DELETE FROM polyreme_setting WHERE setting GLOB ?1 OR setting GLOB ?2 OR setting GLOB ?3",
 			named(settings.Archive), named(settings.ArchiveCopy), named(settings.BackgroundWork)),
-		runWith(conn, "INSERT INTO polyreme_setting (setting) SELECT ?1 FROM polyreme_setting WHERE setting GLOB ?2",
+		conn.Run("INSERT INTO polyreme_setting (setting) SELECT ?1 FROM polyreme_setting WHERE setting GLOB ?2",
 			types.TextValue(settings.BackgroundWork+"=off"), named(settings.BackgroundRecord)))
 }

@@ -47,7 +47,7 @@ func (x indexed) keyOf(conn *sqlite.Conn, row []types.Value) ([]types.Value, err
 	for i, c := range columns {
 		columns[i] = "?" + strconv.Itoa(i+1) + " AS " + quote(c)
 	}
-	return queryRow(conn, "SELECT "+strings.Join(x.terms, ", ")+" FROM (SELECT "+strings.Join(columns, ", ")+")", len(x.terms), row...)
+	return conn.QueryRow("SELECT "+strings.Join(x.terms, ", ")+" FROM (SELECT "+strings.Join(columns, ", ")+")", row...)
 }
 
 // explainOldest adds the index that PostgreSQL would name: the oldest in which a row has the key of one of those that it has replaced.
@@ -91,7 +91,7 @@ func sharedKey(conn *sqlite.Conn, index string, row []types.Value, others [][]ty
 	for _, other := range others {
 		theirs, err := x.entryOf(conn, other)
 		if theirs != nil {
-			theirs, err = queryRow(conn, "SELECT 1 WHERE "+strings.Join(equal, " AND "), 1, slices.Concat(key, theirs)...)
+			theirs, err = conn.QueryRow("SELECT 1 WHERE "+strings.Join(equal, " AND "), slices.Concat(key, theirs)...)
 		}
 		if err != nil {
 			return nil, err
@@ -114,7 +114,7 @@ func (x indexed) entryOf(conn *sqlite.Conn, row []types.Value) ([]types.Value, e
 	}
 	// The columns of a compound have the collations of its first part, and the limit keeps the condition out of the parts.
 	rows := "SELECT " + strings.Join(columns, ", ") + " FROM " + quote(x.table) + " WHERE 0 UNION ALL SELECT " + strings.Join(params, ", ") + " LIMIT 1"
-	return queryRow(conn, "SELECT "+strings.Join(x.terms, ", ")+" FROM ("+rows+") WHERE "+cmp.Or(x.where, "1"), len(x.terms), row...)
+	return conn.QueryRow("SELECT "+strings.Join(x.terms, ", ")+" FROM ("+rows+") WHERE "+cmp.Or(x.where, "1"), row...)
 }
 
 // texts returns the first column of a query that has one parameter.
@@ -128,18 +128,6 @@ func texts(conn *sqlite.Conn, sql, param string) ([]string, error) {
 		return nil, err
 	}
 	return firstColumn(stmt)
-}
-
-// firstRow returns the first row of a statement, nil if there is none.
-func firstRow(stmt *sqlite.Stmt, columns int) ([]types.Value, error) {
-	if row, err := stmt.Step(); err != nil || !row {
-		return nil, err
-	}
-	values := make([]types.Value, columns)
-	for i := range values {
-		values[i] = stmt.Column(i).Clone()
-	}
-	return values, nil
 }
 
 // explainIndex finds the least key that is there twice among the rows of an index that was
@@ -163,7 +151,7 @@ func explainIndex(conn *sqlite.Conn, client *pgerr.Error, op *raftlog.Operation)
 		return err
 	}
 	defer stmt.Release()
-	key, err := firstRow(stmt, len(terms))
+	key, err := stmt.NextRow()
 	if key != nil {
 		client.Detail = string(raftlog.AppendValues(nil, key))
 	}

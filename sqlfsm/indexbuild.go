@@ -154,19 +154,6 @@ func (x *executor) addIndex(op *raftlog.Operation) error {
 	return x.conn.AdoptIndex(b.tree(0), op.SQL)
 }
 
-// queryRow returns the first row of a query, nil if there is none.
-func queryRow(conn *sqlite.Conn, sql string, columns int, params ...types.Value) ([]types.Value, error) {
-	stmt, err := conn.Prepare(sql)
-	if err != nil {
-		return nil, err
-	}
-	defer stmt.Release()
-	if err := stmt.BindAll(params); err != nil {
-		return nil, err
-	}
-	return firstRow(stmt, columns)
-}
-
 // spoilBuilds keeps the tracked builds of a table from ending well, before a change that their lists cannot follow. Locks
 // allow that only for builds that have lost their client. If the table loses columns the triggers of format 7 go, for they may name them.
 func (x *executor) spoilBuilds(table string, losesColumns bool) error {

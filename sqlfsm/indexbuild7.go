@@ -100,29 +100,29 @@ func (x *executor) catchUp(b Build, keys string, i newIndex, most int64) (rows i
 	taken := "SELECT 1 FROM " + keys + " AS k WHERE " + repeated("k# = ?#", n, " AND ") +
 		" AND NOT EXISTS (SELECT 1 FROM " + b.changed() + " AS c WHERE c.rid = k.rid)"
 	for ; rows != most; rows++ {
-		old, err := queryRow(conn, next, n+1)
+		old, err := conn.QueryRow(next)
 		if old == nil {
 			return rows, err
 		} else if old[n].Kind != types.Int { // spoilBuilds
 			return rows, ErrBuildLost
 		}
-		if err := errors.Join(runWith(conn, remove, old...), runWith(conn, forget, old[n])); err != nil {
+		if err := errors.Join(conn.Run(remove, old...), conn.Run(forget, old[n])); err != nil {
 			return rows, err
 		}
-		key, err := queryRow(conn, present, n+1, old[n])
+		key, err := conn.QueryRow(present, old[n])
 		if err != nil {
 			return rows, err
 		} else if key == nil {
 			continue
 		}
 		if i.unique {
-			if other, err := queryRow(conn, taken, 1, key[:n]...); err != nil {
+			if other, err := conn.QueryRow(taken, key[:n]...); err != nil {
 				return rows, err
 			} else if other != nil {
 				return rows, i.duplicate(key)
 			}
 		}
-		if err := runWith(conn, insert, key...); err != nil {
+		if err := conn.Run(insert, key...); err != nil {
 			return rows, err
 		}
 	}
@@ -144,13 +144,13 @@ func (x *executor) adopt(b Build, keys string, i newIndex, op *raftlog.Operation
 		}
 	}
 	for _, end := range [...]string{"min", "max"} {
-		key, err := queryRow(x.conn, i.query("rowid = (SELECT "+end+"(rowid) FROM "+i.table+")"), len(i.terms)+1)
+		key, err := x.conn.QueryRow(i.query("rowid = (SELECT " + end + "(rowid) FROM " + i.table + ")"))
 		if err != nil {
 			return err
 		} else if key == nil {
 			continue
 		}
-		if found, err := queryRow(x.conn, "SELECT 1"+whereKey(keys, len(i.terms)), 1, key...); err != nil {
+		if found, err := x.conn.QueryRow("SELECT 1"+whereKey(keys, len(i.terms)), key...); err != nil {
 			return err
 		} else if found == nil {
 			return ErrBuildLost

@@ -247,14 +247,14 @@ func (l *ledger) release(index raftlog.Index) {
 // flush writes what the raft entry changed.
 func (l *ledger) flush(conn *sqlite.Conn) error {
 	if l.uses[l.index] > 0 {
-		if err := runWith(conn, "INSERT INTO polyreme_outcome(idx, outcomes) VALUES(?1, ?2)",
+		if err := conn.Run("INSERT INTO polyreme_outcome(idx, outcomes) VALUES(?1, ?2)",
 			types.IntValue(int64(l.index)), types.BlobValue(l.pending)); err != nil {
 			return err
 		}
 	}
 	slices.Sort(l.dead)
 	for _, index := range l.dead {
-		if err := runWith(conn, "DELETE FROM polyreme_outcome WHERE idx = ?1", types.IntValue(int64(index))); err != nil {
+		if err := conn.Run("DELETE FROM polyreme_outcome WHERE idx = ?1", types.IntValue(int64(index))); err != nil {
 			return err
 		}
 	}
@@ -268,13 +268,13 @@ func (l *ledger) touch(conn *sqlite.Conn, id uint64, clock int64) error {
 		return nil
 	}
 	owner.seen = clock
-	return runWith(conn, "UPDATE polyreme_session SET seen = ?2 WHERE id = ?1", types.IntValue(int64(id)), types.IntValue(clock))
+	return conn.Run("UPDATE polyreme_session SET seen = ?2 WHERE id = ?1", types.IntValue(int64(id)), types.IntValue(clock))
 }
 
 // open adds a session.
 func (l *ledger) open(conn *sqlite.Conn, id uint64, node types.Value, clock int64) error {
 	l.sessions[id] = &session{seen: clock, lanes: make(map[uint32]lane)}
-	return runWith(conn, "INSERT INTO polyreme_session(id, node, opened, seen) VALUES(?1, ?2, ?3, ?3)",
+	return conn.Run("INSERT INTO polyreme_session(id, node, opened, seen) VALUES(?1, ?2, ?3, ?3)",
 		types.IntValue(int64(id)), node, types.IntValue(clock))
 }
 
@@ -298,14 +298,14 @@ func (l *ledger) expire(conn *sqlite.Conn, before int64) error {
 			l.release(last.index)
 		}
 		delete(l.sessions, id)
-		if err := runWith(conn, "DELETE FROM polyreme_session WHERE id = ?1", types.IntValue(int64(id))); err != nil {
+		if err := conn.Run("DELETE FROM polyreme_session WHERE id = ?1", types.IntValue(int64(id))); err != nil {
 			return err
 		}
-		if err := runWith(conn, "DELETE FROM polyreme_stage WHERE session = ?1", types.IntValue(int64(id))); err != nil {
+		if err := conn.Run("DELETE FROM polyreme_stage WHERE session = ?1", types.IntValue(int64(id))); err != nil {
 			return err
 		}
 	}
-	return runWith(conn, "DELETE FROM polyreme_stage WHERE written < ?1", types.IntValue(before))
+	return conn.Run("DELETE FROM polyreme_stage WHERE written < ?1", types.IntValue(before))
 }
 
 // shortError is what is kept of an error whose outcome is too large.
@@ -314,19 +314,4 @@ func shortError(e *pgerr.Error) *pgerr.Error {
 		return nil
 	}
 	return &pgerr.Error{Code: e.Code, Message: "the message of this error was too long to keep", Table: e.Table, Constraint: e.Constraint}
-}
-
-// runWith runs one of the state machine's own statements.
-func runWith(conn *sqlite.Conn, sql string, params ...types.Value) error {
-	s, err := conn.Prepare(sql)
-	if err != nil {
-		return err
-	}
-	defer s.Release()
-	for i, p := range params {
-		if err := s.Bind(i+1, p); err != nil {
-			return err
-		}
-	}
-	return s.Run()
 }

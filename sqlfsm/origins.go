@@ -52,14 +52,14 @@ func readOrigins(conn *sqlite.Conn) (all []ReplicationOrigin, err error) {
 	if exists, err := conn.HasTable("polyreme_origin"); !exists {
 		return nil, err
 	}
-	rows, err := queryRows(conn, "SELECT id, roname, remote, local, moves, mark FROM pg_replication_origin JOIN polyreme_origin ON id = roident ORDER BY id")
+	rows, err := conn.QueryRows("SELECT id, roname, remote, local, moves, mark FROM pg_replication_origin JOIN polyreme_origin ON id = roident ORDER BY id")
 	tables := map[uint32]map[uint32]byte{}
 	for _, v := range rows {
 		o := ReplicationOrigin{uint32(v[0].Int64()), string(v[1].Bytes), changes.LSN(v[2].Int64()), changes.LSN(v[3].Int64()), v[4].Int64(), string(v[5].Bytes), map[uint32]byte{}}
 		all, tables[o.ID] = append(all, o), o.Tables
 	}
 	if err == nil {
-		rows, err = queryRows(conn, "SELECT srsubid, srrelid, unicode(srsubstate) FROM pg_subscription_rel JOIN polyreme_origin ON id = srsubid")
+		rows, err = conn.QueryRows("SELECT srsubid, srrelid, unicode(srsubstate) FROM pg_subscription_rel JOIN polyreme_origin ON id = srsubid")
 	}
 	if err != nil {
 		return nil, err
@@ -84,7 +84,7 @@ func (c *capture) origin(op *raftlog.Operation) error {
 		var row []types.Value
 		exists, err := conn.HasTable("polyreme_origin")
 		if exists {
-			row, err = queryRow(conn, "SELECT roname, remote, moves FROM pg_replication_origin JOIN polyreme_origin ON id = roident WHERE id = ?1", 3, types.IntValue(int64(o.ID)))
+			row, err = conn.QueryRow("SELECT roname, remote, moves FROM pg_replication_origin JOIN polyreme_origin ON id = roident WHERE id = ?1", types.IntValue(int64(o.ID)))
 		}
 		switch {
 		case err != nil:
@@ -103,8 +103,8 @@ func (c *capture) createOrigin(name string) error {
 	if err := conn.Exec(strings.Join(catalog.OriginTablesSQL, ";")); err != nil {
 		return err
 	}
-	found, err := queryRow(conn, "SELECT (SELECT count(*) FROM pg_replication_origin WHERE roname = ?1),"+
-		" (SELECT min(free) FROM (SELECT 1 AS free UNION SELECT id + 1 FROM polyreme_origin) WHERE free NOT IN (SELECT id FROM polyreme_origin))", 2, types.TextValue(name))
+	found, err := conn.QueryRow("SELECT (SELECT count(*) FROM pg_replication_origin WHERE roname = ?1),"+
+		" (SELECT min(free) FROM (SELECT 1 AS free UNION SELECT id + 1 FROM polyreme_origin) WHERE free NOT IN (SELECT id FROM polyreme_origin))", types.TextValue(name))
 	switch {
 	case err != nil:
 		return err
@@ -114,8 +114,8 @@ func (c *capture) createOrigin(name string) error {
 		return pgerr.New(pgerr.ProgramLimitExceeded, "could not find free replication origin ID").WithHint("Drop one. A database may have %d.", OriginsMax)
 	}
 	c.executor.footprint.unlisted = raftlog.AllTables
-	return errors.Join(runWith(conn, "INSERT INTO pg_replication_origin(roident, roname) VALUES (?1, ?2)", found[1], types.TextValue(name)),
-		runWith(conn, "INSERT INTO polyreme_origin(id) VALUES (?1)", found[1]))
+	return errors.Join(conn.Run("INSERT INTO pg_replication_origin(roident, roname) VALUES (?1, ?2)", found[1], types.TextValue(name)),
+		conn.Run("INSERT INTO polyreme_origin(id) VALUES (?1)", found[1]))
 }
 
 // alterOrigin runs an action on an origin that has a name and stands at an LSN.
@@ -124,14 +124,14 @@ func (c *capture) alterOrigin(o *raftlog.Origin, name string, stands uint64) err
 	switch o.Action {
 	case raftlog.OriginDrop:
 		c.executor.footprint.unlisted = raftlog.AllTables
-		return errors.Join(runWith(conn, "DELETE FROM pg_replication_origin WHERE roident = ?1", id), runWith(conn, "DELETE FROM polyreme_origin WHERE id = ?1", id))
+		return errors.Join(conn.Run("DELETE FROM pg_replication_origin WHERE roident = ?1", id), conn.Run("DELETE FROM polyreme_origin WHERE id = ?1", id))
 	case raftlog.OriginReplay:
 		c.source, lsn = changes.Origin{ID: o.ID, Name: name, LSN: changes.LSN(o.LSN)}, max(lsn, stands)
 		if o.Time != 0 {
 			c.time = o.Time
 		}
 	}
-	err := runWith(conn, "UPDATE polyreme_origin SET remote = ?2, local = ?3, moves = moves + 1 WHERE id = ?1", id, types.IntValue(int64(lsn)), types.IntValue(c.lsn()))
+	err := conn.Run("UPDATE polyreme_origin SET remote = ?2, local = ?3, moves = moves + 1 WHERE id = ?1", id, types.IntValue(int64(lsn)), types.IntValue(c.lsn()))
 	if err != nil || o.Table == 0 {
 		return err
 	}
@@ -140,8 +140,8 @@ func (c *capture) alterOrigin(o *raftlog.Origin, name string, stands uint64) err
 		copiedAt = types.LSNValue(lsn)
 	}
 	c.executor.footprint.unlisted = raftlog.AllTables
-	return errors.Join(runWith(conn, "UPDATE polyreme_origin SET mark = ?2 WHERE id = ?1", id, types.TextValue(o.Mark)),
-		runWith(conn, "UPDATE pg_subscription_rel SET srsubstate = ?3, srsublsn = ?4 WHERE srsubid = ?1 AND srrelid = ?2",
+	return errors.Join(conn.Run("UPDATE polyreme_origin SET mark = ?2 WHERE id = ?1", id, types.TextValue(o.Mark)),
+		conn.Run("UPDATE pg_subscription_rel SET srsubstate = ?3, srsublsn = ?4 WHERE srsubid = ?1 AND srrelid = ?2",
 			id, types.IntValue(int64(o.Table)), types.TextBytes([]byte{o.State}), copiedAt))
 }
 

@@ -248,7 +248,7 @@ func (t *twoPhase) prepare(e *raftlog.Entry, params []types.Value) (raftlog.Resu
 	}
 	t.all, t.released = append(slices.Clip(t.all), p), append(t.released, Released{Owner: owner, Heir: p})
 	slices.SortFunc(t.all, func(a, b *Prepared) int { return int(a.Xact - b.Xact) })
-	return result, errors.Join(t.writer.conn.Exec(preparedTable), runWith(t.writer.conn, "INSERT INTO polyreme_prepared VALUES (?1, ?2, ?3, ?4, ?5, ?6)", row...))
+	return result, errors.Join(t.writer.conn.Exec(preparedTable), t.writer.conn.Run("INSERT INTO polyreme_prepared VALUES (?1, ?2, ?3, ?4, ?5, ?6)", row...))
 }
 
 // preparedLocks are the locks that come with OpPrepare.
@@ -295,7 +295,7 @@ func (t *twoPhase) keepLocks(p *Prepared, held preparedLocks) error {
 	}
 	p.Locks = slices.Clone(held.encoded)
 	return errors.Join(t.writer.conn.Exec(preparedLocksTable),
-		runWith(t.writer.conn, "INSERT INTO polyreme_prepared_locks VALUES (?1, ?2)", types.IntValue(p.Xact), types.BlobValue(p.Locks)))
+		t.writer.conn.Run("INSERT INTO polyreme_prepared_locks VALUES (?1, ?2)", types.IntValue(p.Xact), types.BlobValue(p.Locks)))
 }
 
 // releaseLocks undoes keepLocks.
@@ -308,7 +308,7 @@ func (t *twoPhase) releaseLocks(p *Prepared, committed bool) error {
 	if _, err := t.advisory.end(p.holder()); err != nil || p.Locks == nil {
 		return err
 	}
-	return runWith(t.writer.conn, "DELETE FROM polyreme_prepared_locks WHERE xact = ?1", types.IntValue(p.Xact))
+	return t.writer.conn.Run("DELETE FROM polyreme_prepared_locks WHERE xact = ?1", types.IntValue(p.Xact))
 }
 
 // holder is the transaction as the holder of advisory locks. It belongs to no node.
@@ -395,7 +395,7 @@ func (t *twoPhase) finish(e *raftlog.Entry) (result raftlog.Result, err error) {
 		return result, err
 	}
 	t.all = slices.Delete(slices.Clone(t.all), at, at+1)
-	return result, errors.Join(runWith(t.writer.conn, "DELETE FROM polyreme_prepared WHERE xact = ?1", types.IntValue(p.Xact)), t.recordXact(p.Xact, params[1].Bool()))
+	return result, errors.Join(t.writer.conn.Run("DELETE FROM polyreme_prepared WHERE xact = ?1", types.IntValue(p.Xact)), t.recordXact(p.Xact, params[1].Bool()))
 }
 
 // has tells whether a transaction is prepared.

@@ -98,7 +98,7 @@ func (q *sequences) flush() error {
 	slices.Sort(q.dirty)
 	for _, oid := range q.dirty {
 		s := q.known[oid]
-		if err := runWith(q.conn, storeSequence, s.state()...); err != nil {
+		if err := q.conn.Run(storeSequence, s.state()...); err != nil {
 			return err
 		}
 		if s.dirty = false; q.flushed != nil {

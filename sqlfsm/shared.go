@@ -68,22 +68,7 @@ func (f *FSM) Shared() (s *Shared, err error) {
 }
 
 func allRows(conn *sqlite.Conn, table string) ([][]types.Value, error) {
-	return queryRows(conn, "SELECT * FROM "+table+" ORDER BY rowid")
-}
-
-func queryRows(conn *sqlite.Conn, sql string) (rows [][]types.Value, err error) {
-	stmt, err := conn.Prepare(sql)
-	if err != nil {
-		return nil, err
-	}
-	defer stmt.Release()
-	for {
-		row, err := firstRow(stmt, stmt.ColumnCount())
-		if row == nil {
-			return rows, err
-		}
-		rows = append(rows, row)
-	}
+	return conn.QueryRows("SELECT * FROM " + table + " ORDER BY rowid")
 }
 
 // Adopt makes the file's copy that of the log at an index, if it is older, between two entries. The
@@ -114,7 +99,7 @@ func (f *FSM) Adopt(s *Shared, index raftlog.Index, term raftlog.Term) error {
 func (a *applier) adopt(s *Shared, own int64) (err error) {
 	run := func(sql string, params ...types.Value) {
 		if err == nil {
-			err = runWith(a.writer.conn, sql, params...)
+			err = a.writer.conn.Run(sql, params...)
 		}
 	}
 	for i, table := range sharedTables {
@@ -162,7 +147,7 @@ func (s *Store) CopyTo(dir string, database uint32) error {
 		return err
 	}
 	return rewrite(path, s.config.Key, func(conn *sqlite.Conn) error {
-		return errors.Join(runWith(conn, setOwnSQL, types.IntValue(int64(database))), conn.Exec(forgetClientsSQL), forgetOrigins(conn))
+		return errors.Join(conn.Run(setOwnSQL, types.IntValue(int64(database))), conn.Exec(forgetClientsSQL), forgetOrigins(conn))
 	})
 }
 

@@ -28,7 +28,7 @@ func (a *applier) skip(e *raftlog.Entry) (raftlog.Result, error) {
 	if len(e.Operations[0].Params) != 1 {
 		return failed(0, pgerr.New(pgerr.ProtocolViolation, "skipped entry without a digest")), nil
 	}
-	err := runWith(a.writer.conn, "INSERT OR IGNORE INTO polyreme_skipped VALUES (?1, ?2)",
+	err := a.writer.conn.Run("INSERT OR IGNORE INTO polyreme_skipped VALUES (?1, ?2)",
 		types.IntValue(int64(a.where.index)), e.Operations[0].Params[0])
 	return failed(0, pgerr.New(pgerr.SystemError, "the transaction was taken out of the log by an administrator")), err
 }

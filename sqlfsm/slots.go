@@ -211,7 +211,7 @@ func (c *capture) loneMessage(s raftlog.Slot) error {
 // alter runs a statement that changes slots, and deletes some of what they do not need any more.
 func (c *capture) alter(sql string, params ...types.Value) error {
 	conn := c.writer.conn
-	if err := errors.Join(runWith(conn, sql, params...), c.loadSlots()); err != nil {
+	if err := errors.Join(conn.Run(sql, params...), c.loadSlots()); err != nil {
 		return err
 	}
 	needed := c.lsn()
@@ -224,15 +224,15 @@ func (c *capture) alter(sql string, params ...types.Value) error {
 	if err != nil {
 		return err
 	}
-	bound, err := queryRow(conn, "SELECT min(?1, ifnull((SELECT lsn FROM polyreme_change ORDER BY lsn LIMIT 1 OFFSET ?2), ?1), ifnull((SELECT min(lsn) FROM polyreme_change) + ?3, ?1))",
-		1, types.IntValue(keep), types.IntValue(trimmedChunksMax), types.IntValue(trimmedBytesMax))
+	bound, err := conn.QueryRow("SELECT min(?1, ifnull((SELECT lsn FROM polyreme_change ORDER BY lsn LIMIT 1 OFFSET ?2), ?1), ifnull((SELECT min(lsn) FROM polyreme_change) + ?3, ?1))",
+		types.IntValue(keep), types.IntValue(trimmedChunksMax), types.IntValue(trimmedBytesMax))
 	if err != nil {
 		return err
 	}
 	c.stream.excess = bound[0].Int64() < keep
-	return errors.Join(runWith(conn, "UPDATE polyreme_stream SET bytes = ?1, xact = ?2", types.IntValue(c.stream.offset), types.IntValue(c.xacts.next)),
-		runWith(conn, "DELETE FROM polyreme_change WHERE lsn < ?1", bound[0]),
-		runWith(conn, "DELETE FROM polyreme_decoded WHERE until BETWEEN 1 AND ?1 AND number < (SELECT max(number) FROM polyreme_decoded)", bound[0]))
+	return errors.Join(conn.Run("UPDATE polyreme_stream SET bytes = ?1, xact = ?2", types.IntValue(c.stream.offset), types.IntValue(c.xacts.next)),
+		conn.Run("DELETE FROM polyreme_change WHERE lsn < ?1", bound[0]),
+		conn.Run("DELETE FROM polyreme_decoded WHERE until BETWEEN 1 AND ?1 AND number < (SELECT max(number) FROM polyreme_decoded)", bound[0]))
 }
 
 // retireDropped notes that no later record names the definitions of tables that are gone.
@@ -240,12 +240,12 @@ func (c *capture) retireDropped() error {
 	if !c.stream.exists {
 		return nil
 	}
-	return runWith(c.writer.conn, "UPDATE polyreme_decoded SET until = ?1 WHERE until = 0 AND relation NOT IN (SELECT oid FROM pg_class)", types.IntValue(c.lsn()))
+	return c.writer.conn.Run("UPDATE polyreme_decoded SET until = ?1 WHERE until = 0 AND relation NOT IN (SELECT oid FROM pg_class)", types.IntValue(c.lsn()))
 }
 
 // firstNeeded returns an LSN at which the chunks begin of the transactions that were committed at another LSN or later.
 func firstNeeded(conn *sqlite.Conn, from int64) (int64, error) {
-	chunk, err := queryRow(conn, "SELECT first, commit_lsn FROM polyreme_change WHERE lsn <= ?1 ORDER BY lsn DESC LIMIT 1", 2, types.IntValue(from))
+	chunk, err := conn.QueryRow("SELECT first, commit_lsn FROM polyreme_change WHERE lsn <= ?1 ORDER BY lsn DESC LIMIT 1", types.IntValue(from))
 	if chunk != nil && (chunk[1].Int64() == 0 || chunk[1].Int64() >= from) {
 		return chunk[0].Int64(), nil
 	}

@@ -199,7 +199,7 @@ func stamp(conn *sqlite.Conn, meta raft.SnapshotMeta) error {
 
 // setPlace writes down where in the log the state is, and who the members are there.
 func setPlace(conn *sqlite.Conn, meta raft.SnapshotMeta) error {
-	return runWith(conn, "UPDATE polyreme_applied SET idx = ?1, term = ?2, configuration_index = ?3, configuration = ?4 WHERE id = 1",
+	return conn.Run("UPDATE polyreme_applied SET idx = ?1, term = ?2, configuration_index = ?3, configuration = ?4 WHERE id = 1",
 		types.IntValue(int64(meta.Index)), types.IntValue(int64(meta.Term)),
 		types.IntValue(int64(meta.ConfigurationIndex)), types.BlobValue(raft.EncodeConfiguration(meta.Configuration)))
 }

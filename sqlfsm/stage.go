@@ -38,7 +38,7 @@ func (a *applier) stagePart(session uint64, op *raftlog.Operation) error {
 
 // stage adds a chunk of encoded rows to a stage. One of 0 rows is the beginning of the next chunk.
 func (a *applier) stage(key stageKey, columns, rows int64, data []byte) error {
-	return runWith(a.writer.conn,
+	return a.writer.conn.Run(
 		"INSERT INTO polyreme_stage(session, stage, written, columns, count, data) VALUES(?1, ?2, ?3, ?4, ?5, ?6)",
 		types.IntValue(int64(key.session)), types.IntValue(int64(key.stage)), types.IntValue(a.applied.clock),
 		types.IntValue(columns), types.IntValue(rows), types.BlobValue(data))
@@ -121,5 +121,5 @@ func (x *executor) stagedChunk(op *raftlog.Operation, result *raftlog.StatementR
 // stageDiscard drops staged rows.
 func (x *executor) stageDiscard(key stageKey) error {
 	where, params := key.where()
-	return runWith(x.conn, "DELETE FROM polyreme_stage"+where, params...)
+	return x.conn.Run("DELETE FROM polyreme_stage"+where, params...)
 }

@@ -26,7 +26,7 @@ func (a *applier) raiseTo(next raftlog.Version) error {
 			return err
 		}
 	}
-	return runWith(a.writer.conn, "UPDATE polyreme_applied SET format = ?1 WHERE id = 1", types.IntValue(int64(next)))
+	return a.writer.conn.Run("UPDATE polyreme_applied SET format = ?1 WHERE id = 1", types.IntValue(int64(next)))
 }
 
 // followVersion gives a database other than the first the version in which one of its entries is

@@ -64,7 +64,7 @@ func (w *written) flush(conn *sqlite.Conn, index raftlog.Index) error {
 		if raftlog.IsNodeMark(table) {
 			w.marked = index
 		}
-		if err := runWith(conn, "REPLACE INTO polyreme_written VALUES (?1, ?2)", types.IntValue(int64(table)), types.IntValue(int64(index))); err != nil {
+		if err := conn.Run("REPLACE INTO polyreme_written VALUES (?1, ?2)", types.IntValue(int64(table)), types.IntValue(int64(index))); err != nil {
 			return err
 		}
 	}

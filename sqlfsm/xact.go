@@ -135,7 +135,7 @@ func (a *applier) drawRange(node types.Value) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if err := runWith(conn, "INSERT INTO polyreme_xact_range(first, node, drawn) VALUES(?1, ?2, ?3)",
+	if err := conn.Run("INSERT INTO polyreme_xact_range(first, node, drawn) VALUES(?1, ?2, ?3)",
 		types.IntValue(first), node, types.IntValue(a.applied.clock)); err != nil {
 		return 0, err
 	}
@@ -146,11 +146,11 @@ func (a *applier) drawRange(node types.Value) (int64, error) {
 // stays, because the next one begins behind it.
 func (a *applier) forgetXacts() error {
 	conn, clock := a.writer.conn, a.applied.clock
-	if err := runWith(conn, "DELETE FROM polyreme_xact_range WHERE drawn < ?1"+
+	if err := conn.Run("DELETE FROM polyreme_xact_range WHERE drawn < ?1"+
 		" AND first < (SELECT max(first) FROM polyreme_xact_range)", types.IntValue(clock-xactRangeLife)); err != nil {
 		return err
 	}
-	return runWith(conn, "DELETE FROM polyreme_xact WHERE id IN (SELECT id FROM polyreme_xact"+
+	return conn.Run("DELETE FROM polyreme_xact WHERE id IN (SELECT id FROM polyreme_xact"+
 		" WHERE id < (SELECT min(first) FROM polyreme_xact_range) AND decided < ?1 ORDER BY id LIMIT ?2)",
 		types.IntValue(clock-xactKept), types.IntValue(xactDropMax))
 }
@@ -169,7 +169,7 @@ func (a *applier) settleXact(e *raftlog.Entry) (raftlog.Result, error) {
 }
 
 func (a *applier) recordXact(id int64, committed bool) error {
-	return runWith(a.writer.conn, "INSERT INTO polyreme_xact(id, committed, decided) VALUES(?1, ?2, ?3)",
+	return a.writer.conn.Run("INSERT INTO polyreme_xact(id, committed, decided) VALUES(?1, ?2, ?3)",
 		types.IntValue(id), types.BoolValue(committed), types.IntValue(a.applied.clock))
 }
 

@@ -47,7 +47,7 @@ func (a *applier) settleXacts(params []types.Value) error {
 	if err := conn.Exec(settledTables); err != nil {
 		return err
 	}
-	if last, err := queryRow(conn, "SELECT below FROM polyreme_xact_settled WHERE node = ?1", 1, node); err != nil || last != nil && last[0].Int64() > below {
+	if last, err := conn.QueryRow("SELECT below FROM polyreme_xact_settled WHERE node = ?1", node); err != nil || last != nil && last[0].Int64() > below {
 		return err
 	}
 	var open []int64
@@ -63,10 +63,10 @@ func (a *applier) settleXacts(params []types.Value) error {
 		err = errors.Join(err, failure)
 		return fate != XactUndecided || owner != string(node.Bytes)
 	})
-	err = errors.Join(err, runWith(conn, "DELETE FROM polyreme_xact_open WHERE node = ?1", node),
-		runWith(conn, "INSERT OR REPLACE INTO polyreme_xact_settled VALUES (?1, ?2)", node, types.IntValue(below)))
+	err = errors.Join(err, conn.Run("DELETE FROM polyreme_xact_open WHERE node = ?1", node),
+		conn.Run("INSERT OR REPLACE INTO polyreme_xact_settled VALUES (?1, ?2)", node, types.IntValue(below)))
 	for _, id := range open {
-		err = errors.Join(err, runWith(conn, "INSERT OR IGNORE INTO polyreme_xact_open VALUES (?1, ?2)", types.IntValue(id), node))
+		err = errors.Join(err, conn.Run("INSERT OR IGNORE INTO polyreme_xact_open VALUES (?1, ?2)", types.IntValue(id), node))
 	}
 	return err
 }
@@ -76,7 +76,7 @@ func isSettled(conn *sqlite.Conn, id int64, node types.Value) (bool, error) {
 	if exists, err := conn.HasTable("polyreme_xact_settled"); !exists {
 		return false, err
 	}
-	row, err := queryRow(conn, "SELECT 1 FROM polyreme_xact_settled WHERE node = ?2 AND below > ?1 AND ?1 NOT IN (SELECT id FROM polyreme_xact_open)", 1, types.IntValue(id), node)
+	row, err := conn.QueryRow("SELECT 1 FROM polyreme_xact_settled WHERE node = ?2 AND below > ?1 AND ?1 NOT IN (SELECT id FROM polyreme_xact_open)", types.IntValue(id), node)
 	return row != nil, err
 }
 
@@ -85,7 +85,7 @@ type ownXacts struct{ next, end int64 }
 
 // readOwnXacts returns that of a state, and the end of all ranges.
 func readOwnXacts(conn *sqlite.Conn) (own ownXacts, drawn int64, err error) {
-	last, err := queryRow(conn, "SELECT first, node FROM polyreme_xact_range ORDER BY first DESC LIMIT 1", 2)
+	last, err := conn.QueryRow("SELECT first, node FROM polyreme_xact_range ORDER BY first DESC LIMIT 1")
 	if last == nil {
 		return own, xactFirst, err
 	}
@@ -107,7 +107,7 @@ func (c *capture) refillXacts() error {
 	}
 	first, err := c.drawRange(types.TextValue(applierNode))
 	c.xacts = ownXacts{first, first + XactRangeSize}
-	return errors.Join(err, runWith(c.writer.conn, "UPDATE polyreme_stream SET xact = ?1", types.IntValue(first)))
+	return errors.Join(err, c.writer.conn.Run("UPDATE polyreme_stream SET xact = ?1", types.IntValue(first)))
 }
 
 // XactSnapshot is the snapshot of a state.
@@ -134,7 +134,7 @@ func SnapshotOf(conn *sqlite.Conn) (s XactSnapshot, err error) {
 		candidates = "SELECT max(first, ifnull(below, 0)) AS lowest, " + end + ", node FROM polyreme_xact_range LEFT JOIN polyreme_xact_settled USING (node)" +
 			ofNodes + " AND lowest < " + end + " UNION ALL SELECT id, id + 1, node FROM polyreme_xact_open WHERE id >= (SELECT min(first) FROM polyreme_xact_range)"
 	}
-	rows, err := queryRows(conn, "WITH RECURSIVE ids (id, until, node) AS ("+candidates+` UNION ALL SELECT id + 1, until, node FROM ids WHERE id + 1 < until)
+	rows, err := conn.QueryRows("WITH RECURSIVE ids (id, until, node) AS (" + candidates + ` UNION ALL SELECT id + 1, until, node FROM ids WHERE id + 1 < until)
 		SELECT DISTINCT id, node FROM ids WHERE id NOT IN (SELECT id FROM polyreme_xact) ORDER BY id`)
 	for _, row := range rows {
 		if s.Pending = append(s.Pending, row[0].Int64()); !slices.Contains(s.Nodes, string(row[1].Bytes)) {

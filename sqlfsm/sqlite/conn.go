@@ -300,36 +300,6 @@ func (c *Conn) Exec(script string) error {
 	return nil
 }
 
-// QueryText runs sql and returns its first column of its first row as text;
-// "" without a row. It is meant for pragmas and tests.
-func (c *Conn) QueryText(sql string) (string, error) {
-	s, err := c.Prepare(sql)
-	if err != nil {
-		return "", err
-	}
-	defer s.Release()
-	row, err := s.Step()
-	if err != nil || !row {
-		return "", err
-	}
-	return libc.GoString(lib.Xsqlite3_column_text(c.tls, s.p, 0)), nil
-}
-
-// QueryInt64 runs sql and returns its first column of its first row; 0 without
-// a row.
-func (c *Conn) QueryInt64(sql string) (int64, error) {
-	s, err := c.Prepare(sql)
-	if err != nil {
-		return 0, err
-	}
-	defer s.Release()
-	row, err := s.Step()
-	if err != nil || !row {
-		return 0, err
-	}
-	return lib.Xsqlite3_column_int64(c.tls, s.p, 0), nil
-}
-
 // Changes returns the number of rows that the last INSERT, UPDATE or DELETE of
 // the connection changed, without those of triggers and foreign key actions.
 func (c *Conn) Changes() int64 { return lib.Xsqlite3_changes64(c.tls, c.db) }
