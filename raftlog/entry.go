@@ -90,8 +90,8 @@ const (
 	OpFence          // the entry's Request is decided: its outcome if applied, else never
 	OpNoop           // nothing; with a Request it keeps the request's session alive
 	OpAdvisory       // take or release advisory locks: see Advisory; a guard may end a transaction
-	OpDrawXacts      // the next transaction ids for the node Params[0] (TEXT); Result.Number is the first. sqlfsm.Settlement has more Params
-	OpSettleXact     // the transaction with the id Params[0] (INTEGER) was aborted, unless it is decided
+	OpDrawXacts      // before XactCounter, the next transaction ids for the node Params[0] (TEXT); Result.Number is the first. xacts.Settlement has more Params
+	OpSettleXact     // the transactions with the ids Params (INTEGER) were aborted, unless they are decided; one before XactCounter
 	OpSkipped        // stands for an entry that an operator has taken out; Params[0] (TEXT) is the Digest of its batch
 	OpCheckSkipped   // this is what was skipped: TEXT lines of index and digest; who has others is another database
 	OpDigest         // digest rows, to compare nodes: TEXT table, INTEGER rowid (of an index BLOB entry) that they come after, most rows, most bytes
@@ -100,6 +100,7 @@ const (
 	OpCompact        // each node packs the tables Params (TEXT) and shortens its file, in its own time
 	OpLoad           // the file of the database Params[0] has the bytes Params[2] (BLOB) at the offset Params[1]
 	OpSlot           // something about replication slots: see Slot
+	OpBeginXact      // a transaction of the node Params[0] (TEXT) gets the next id, which is Result.Number
 
 	opControlEnd
 )
@@ -193,7 +194,7 @@ var kindNames = map[OpKind]string{
 	OpSlot: "replication slots", OpMessage: "emit a message", OpOrigin: "replication origin",
 	OpWrite: "write", OpExpect: "expect rows as found", OpRecheck: "expect keys as checked", OpDraw: "draw from a sequence", OpSetValue: "set a sequence",
 	OpNotify: "notify", OpAddIndex: "add an index", OpCatchUpKeys: "replace keys of an index", OpUnfilled: "note how far an index is filled",
-	OpUnclaimed: "note unclaimed keys",
+	OpUnclaimed: "note unclaimed keys", OpBeginXact: "draw a transaction id",
 }
 
 // String says what the kind does.

@@ -56,6 +56,7 @@ const (
 
 	TreeWrites    // apply writes rows through cursors, and the entry brings all keys that need an expression
 	LongNodeMarks // nodes are told apart by millions of marks
+	XactCounter   // each transaction id is drawn by an entry of its own
 
 	featureCount
 )
@@ -96,6 +97,7 @@ var formats = [featureCount]Version{
 
 	TreeWrites:    Version8,
 	LongNodeMarks: Version8,
+	XactCounter:   Version8,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

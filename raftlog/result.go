@@ -48,7 +48,7 @@ type Result struct {
 	Status     Status
 	Err        *pgerr.Error // Failed, Conflict
 	Statement  int          // the client statement that failed
-	Number     uint64       // the id of OpOpenSession's session, the first id of OpDrawXacts, the LSN of OpSlot, or the transaction of Held
+	Number     uint64       // the id of OpOpenSession's session, the id of OpBeginXact, the first of OpDrawXacts, the LSN of OpSlot, or the transaction of Held
 	Statements []StatementResult
 	Draws      []Draw // what nextval and setval gave, for currval
 	LastDrawn  uint32 // the sequence of lastval, 0 for none

@@ -1,10 +1,12 @@
 package session_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
-	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"polyreme/internal/sqltest"
 )
@@ -25,7 +27,6 @@ func TestCurrentSnapshot(t *testing.T) {
 		sqltest.Run(other, "PREPARE TRANSACTION 'p'; INSERT INTO t VALUES (3)")
 
 		snapshot := sqltest.Run(reader, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT pg_current_snapshot()")
-		time.Sleep(3 * time.Second)
 		sqltest.Expect(t, other, "SELECT pg_snapshot_xip(pg_current_snapshot())", late+" "+prepared)
 		sqltest.Expect(t, other, "SELECT pg_xact_status('"+aborted+"')", "aborted")
 		sqltest.Expect(t, open, "COMMIT", "")
@@ -38,10 +39,24 @@ func TestCurrentSnapshot(t *testing.T) {
 		sqltest.Expect(t, other, "SELECT right(data, 1)"+inserts+" AND pg_visible_in_snapshot(xid::text::xid8, '"+snapshot+"')", "1 2 3")
 		sqltest.Expect(t, other, "SELECT count(DISTINCT xid::text)"+inserts+" AND pg_xact_status(xid::text::xid8) = 'committed'", "7")
 
-		sqltest.Run(other, "SELECT pg_current_snapshot()")
-		time.Sleep(3 * time.Second)
 		if parts := strings.Split(sqltest.Run(other, "SELECT pg_current_snapshot()"), ":"); parts[0] != parts[1] || parts[2] != "" {
 			t.Errorf("nothing is open, and the snapshot is %v", parts)
+		}
+	})
+}
+
+// A consumer that remembers the last id gets all events of a writer that takes the nodes in turn.
+func TestOutboxInOrderOfIDs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := sqltest.Start(t, 3)
+		conns := []*pgconn.PgConn{c.Nodes[0].Connect(), c.Nodes[1].Connect(), c.Nodes[2].Connect()}
+		must(t, conns[0], "CREATE TABLE outbox (n int, x xid8 DEFAULT pg_current_xact_id())")
+		last := "0"
+		for n := range 9 {
+			must(t, conns[(n+2)%3], "BEGIN; INSERT INTO outbox VALUES (-1); ROLLBACK")
+			id := sqltest.Run(conns[n%3], fmt.Sprintf("INSERT INTO outbox VALUES (%d) RETURNING x", n))
+			sqltest.Expect(t, conns[1], "SELECT n FROM outbox WHERE x > '"+last+"' AND x < pg_snapshot_xmin(pg_current_snapshot())", fmt.Sprint(n))
+			last = id
 		}
 	})
 }

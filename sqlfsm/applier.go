@@ -11,6 +11,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/xacts"
 )
 
 // applier is the writer connection and the state machine's state in memory. It
@@ -25,6 +26,7 @@ type applier struct {
 	advisory  advisory
 	prepared  twoPhase
 	written   written
+	xacts     xacts.Writer
 	capture   capture
 	deferred  bool // some foreign key is DEFERRABLE INITIALLY DEFERRED, or was
 	executor  executor
@@ -130,7 +132,7 @@ func (a *applier) load() (err error) {
 	if a.ledger, err = loadLedger(conn); err != nil {
 		return err
 	}
-	if err := errors.Join(a.advisory.load(conn), a.prepared.load(), a.written.load(conn), a.capture.load()); err != nil {
+	if err := errors.Join(a.advisory.load(conn), a.prepared.load(), a.written.load(conn), a.xacts.Load(conn), a.capture.load()); err != nil {
 		return err
 	}
 	if a.deferred, err = conn.DeclaresDeferred(); err != nil {
@@ -302,7 +304,7 @@ func (a *applier) command(index raftlog.Index, data []byte) ([]raftlog.Result, e
 			a.entry = raftlog.Entry{}
 		}
 	}
-	if err := errors.Join(a.sequences.flush(), a.capture.flush(), a.written.flush(a.writer.conn, index)); err != nil {
+	if err := errors.Join(a.sequences.flush(), a.capture.flush(), a.xacts.Flush(), a.written.flush(a.writer.conn, index)); err != nil {
 		return nil, err
 	}
 	return results, a.ledger.flush(a.writer.conn)
@@ -373,7 +375,7 @@ func (a *applier) expireSessions(e *raftlog.Entry) (raftlog.Result, error) {
 		if err := a.ledger.expire(a.writer.conn, params[0].Int64()); err != nil {
 			return raftlog.Result{}, err
 		}
-		if err := errors.Join(a.forgetXacts(), a.written.forgetDropped(a.writer.conn), a.capture.retireDropped()); err != nil {
+		if err := errors.Join(a.xacts.Forget(a.applied.clock), a.written.forgetDropped(a.writer.conn), a.capture.retireDropped()); err != nil {
 			return raftlog.Result{}, err
 		}
 	}
@@ -399,7 +401,9 @@ func (a *applier) execute(e *raftlog.Entry, control raftlog.OpKind) (raftlog.Res
 	case raftlog.OpDrawXacts:
 		return a.drawXacts(e)
 	case raftlog.OpSettleXact:
-		return a.settleXact(e)
+		return a.settleXacts(e)
+	case raftlog.OpBeginXact:
+		return a.beginXact(e)
 	case raftlog.OpSkipped:
 		return a.skip(e)
 	case raftlog.OpCheckSkipped:

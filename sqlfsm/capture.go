@@ -30,8 +30,7 @@ const chunkBytes = 64 << 10
 type capture struct {
 	*applier
 	stream streamState // as the file has it, but for the offset, which counts whole too
-	xacts  ownXacts
-	whole  chunk // the last transactions, which are not written yet
+	whole  chunk       // the last transactions, which are not written yet
 
 	tables    map[string]*capturedTable // by physical name; nil for one that gives no records
 	suspended bool                      // an entry is only tried, runs again to explain its failure, or empties tables
@@ -97,7 +96,7 @@ func (c *capture) end(applied bool) error {
 		c.stream.offset, c.tables = c.began, nil
 	case on && c.first != 0:
 		if c.add(&changes.Record{Kind: changes.Commit}); c.xid == 0 {
-			c.xacts.next++
+			c.xacts.Take()
 		}
 		commit := c.lsn() + int64(len(c.records)) - 1
 		if c.first != c.lsn() || len(c.records) >= chunkBytes {
@@ -116,7 +115,7 @@ func (c *capture) end(applied bool) error {
 func (c *capture) add(r *changes.Record) {
 	if c.first == 0 {
 		c.first = c.lsn()
-		begin := changes.Record{Kind: changes.Begin, Transaction: changes.Transaction{Xid: uint32(cmp.Or(c.xid, c.xacts.next)), Time: c.time, Origin: c.source}}
+		begin := changes.Record{Kind: changes.Begin, Transaction: changes.Transaction{Xid: uint32(cmp.Or(c.xid, c.xacts.Next())), Time: c.time, Origin: c.source}}
 		c.records = begin.Append(c.records)
 	}
 	c.records = r.Append(c.records)
@@ -135,7 +134,7 @@ func (c *capture) write(commit int64) error {
 func (c *capture) insert(k *chunk) error {
 	return c.run("INSERT INTO polyreme_change VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
 		types.IntValue(k.lsn), types.IntValue(k.first), types.IntValue(k.commit), types.IntValue(k.end()-int64(c.where.index)),
-		types.IntValue(c.xacts.next), types.BlobValue(k.records))
+		types.IntValue(c.xacts.Next()), types.BlobValue(k.records))
 }
 
 // run runs a statement of the state machine's own amid an operation.
@@ -145,8 +144,13 @@ func (c *capture) run(sql string, params ...types.Value) error {
 
 // settle follows each proposal, outside of its savepoint. It writes the last transactions if no further one can join them.
 func (c *capture) settle() error {
-	if err := c.refillXacts(); err != nil || len(c.whole.records) < chunkBytes && c.whole.end() == c.lsn() {
-		return err
+	if c.stream.captures() {
+		if err := c.xacts.Refill(c.applied.clock); err != nil {
+			return err
+		}
+	}
+	if len(c.whole.records) < chunkBytes && c.whole.end() == c.lsn() {
+		return nil
 	}
 	return c.flush()
 }

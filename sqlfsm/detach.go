@@ -9,10 +9,8 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/xacts"
 )
-
-// xactLeapMin is how many transaction ids Detach leaves out at least.
-const xactLeapMin = 1 << 32
 
 // Detach takes a database file that nobody has open out of its cluster, and makes it the state of a new one at
 // meta. It leaves the file whole and durable, and may be repeated.
@@ -22,8 +20,7 @@ const xactLeapMin = 1 << 32
 // continuous archive is switched off: it is the old cluster's. So are the replication slots, whose consumers may have seen more,
 // the subscriptions and the scheduled jobs.
 //
-// The old cluster may have given out transaction ids that the file does not know. So the next ones begin at now, in
-// microseconds: no cluster draws them as fast as that number grows.
+// Transaction ids leap ahead, by the time now in microseconds.
 func Detach(path string, key *atrest.Key, meta raft.SnapshotMeta, now int64) error {
 	return rewrite(path, key, func(conn *sqlite.Conn) error {
 		if err := conn.BeginImmediate(); err != nil {
@@ -32,8 +29,7 @@ func Detach(path string, key *atrest.Key, meta raft.SnapshotMeta, now int64) err
 		err := errors.Join(
 			conn.Exec(`DELETE FROM polyreme_session; DELETE FROM polyreme_outcome; DELETE FROM polyreme_stage;
 				DELETE FROM polyreme_advisory WHERE node <> ''`),
-			conn.Run(`INSERT INTO polyreme_xact_range(first, node, drawn)
-				SELECT max(ifnull(max(first), 0) + ?1, ?2), '', ?2 FROM polyreme_xact_range`, types.IntValue(xactLeapMin), types.IntValue(now)),
+			xacts.Leap(conn, now),
 			conn.Exec(forgetStreamSQL), disableSubscriptions(conn), setPlace(conn, meta), endOldWork(conn))
 		if err != nil {
 			return errors.Join(err, conn.Rollback())

@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/xacts"
 )
 
 // TestDetach: nothing of the old nodes' clients is left, and transaction ids leap also where the clock is behind them.
@@ -23,7 +24,7 @@ func TestDetach(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, test := range []struct{ now, firstXact int64 }{{1, 5000 + xactLeapMin}, {1 << 50, 1 << 50}} {
+	for _, test := range []struct{ now, firstXact int64 }{{1, 5000 + xacts.LeapMin}, {1 << 50, 1 << 50}} {
 		err := errors.Join(Detach(s.Path(), nil, raft.SnapshotMeta{Index: 9, Term: 2}, test.now), rewrite(s.Path(), nil, func(conn *sqlite.Conn) error {
 			for query, want := range map[string]int64{
 				"SELECT count(*) FROM polyreme_session": 0, "SELECT count(*) FROM polyreme_outcome": 0, "SELECT count(*) FROM polyreme_stage": 0,

@@ -52,8 +52,7 @@
 //	polyreme_relation_version  versions that dependencies name; 0 is the schema
 //	polyreme_written           the last entry that changed rows of each table
 //	polyreme_rowid             the last rowid that a table has given, where that row is gone
-//	polyreme_xact_range        the transaction ids that nodes have drawn
-//	polyreme_xact              outcomes by transaction id, for some hours
+//	polyreme_xact…             transaction ids (package xacts)
 //	polyreme_prepared          prepared transactions; made with the first
 //	polyreme_prepared_locks    their locks of tables, rows and keys
 //	polyreme_slot              replication slots; made with the first, as are the tables of the change stream (slots.go)

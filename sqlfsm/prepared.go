@@ -402,3 +402,11 @@ func (t *twoPhase) finish(e *raftlog.Entry) (result raftlog.Result, err error) {
 func (t *twoPhase) has(xact int64) bool {
 	return slices.ContainsFunc(t.all, func(p *Prepared) bool { return p.Xact == xact })
 }
+
+// ids returns those of all prepared transactions.
+func (t *twoPhase) ids() (ids []int64) {
+	for _, p := range t.all {
+		ids = append(ids, p.Xact)
+	}
+	return ids
+}

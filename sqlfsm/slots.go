@@ -20,7 +20,7 @@ import (
 //	polyreme_stream   one row: bytes and xact as they were when chunks were last deleted, for when there is none
 //	polyreme_change   chunks of records, by the LSN of the first; first is where the first one's transaction begins, commit_lsn is the LSN of the
 //	                  last Commit or 0, and bytes are those of all records up to its end, which is what an LSN has more than an index;
-//	                  xact is the next id that the applier gives (xactsnapshot.go)
+//	                  xact is the next id that the applier gives (package xacts)
 //	polyreme_decoded  definitions of tables (changes.Relation); until is the LSN from which on no record names one, or 0
 //	polyreme_moving   old columns within one entry (capture.before)
 const streamTables = `
@@ -122,9 +122,6 @@ func (c *capture) load() (err error) {
 		return err
 	}
 	if c.stream.offset, err = conn.QueryInt64(streamBytesSQL); err != nil {
-		return err
-	}
-	if c.xacts, _, err = readOwnXacts(conn); err != nil {
 		return err
 	}
 	c.stream.excess = true
@@ -230,7 +227,7 @@ func (c *capture) alter(sql string, params ...types.Value) error {
 		return err
 	}
 	c.stream.excess = bound[0].Int64() < keep
-	return errors.Join(conn.Run("UPDATE polyreme_stream SET bytes = ?1, xact = ?2", types.IntValue(c.stream.offset), types.IntValue(c.xacts.next)),
+	return errors.Join(conn.Run("UPDATE polyreme_stream SET bytes = ?1, xact = ?2", types.IntValue(c.stream.offset), types.IntValue(c.xacts.Next())),
 		conn.Run("DELETE FROM polyreme_change WHERE lsn < ?1", bound[0]),
 		conn.Run("DELETE FROM polyreme_decoded WHERE until BETWEEN 1 AND ?1 AND number < (SELECT max(number) FROM polyreme_decoded)", bound[0]))
 }

@@ -196,12 +196,13 @@ type Store struct {
 
 // fileState is what the Store knows of the file that is there now.
 type fileState struct {
-	sums     atomic.Pointer[sqlite.PageSums]
-	newest   atomic.Pointer[version]
-	parsed   atomic.Pointer[sqlite.SchemaLog]
-	schema   atomic.Uint64
-	prepared atomic.Pointer[[]*Prepared]
-	inForce  atomic.Uint32 // the version
+	sums         atomic.Pointer[sqlite.PageSums]
+	newest       atomic.Pointer[version]
+	parsed       atomic.Pointer[sqlite.SchemaLog]
+	schema       atomic.Uint64
+	prepared     atomic.Pointer[[]*Prepared]
+	inForce      atomic.Uint32 // the version
+	runningXacts atomic.Bool   // for AnyRunningXact
 }
 
 // ErrClosed is returned by the methods of a closed Store.
@@ -263,6 +264,7 @@ func (s *Store) publish(a *applier) {
 		s.prepared.Store(new(a.prepared.all))
 	}
 	s.inForce.Store(uint32(a.applied.version))
+	s.runningXacts.Store(a.xacts.AnyRunning())
 	s.drawn.publish(a.sequences)
 	a.capture.publish()
 	s.progress.Advance(a.applied.index)

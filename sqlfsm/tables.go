@@ -6,6 +6,7 @@ import (
 
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/xacts"
 )
 
 // ErrNewerFormat tells that the file was written by a newer release: run that
@@ -75,14 +76,14 @@ func prepareFile(conn *sqlite.Conn, known raftlog.Version) error {
 	if err := checkFormat(conn, known); err != nil {
 		return err
 	}
-	return conn.Exec(advisoryTables + xactTables + skippedTables) // a file of a release that had none
+	return conn.Exec(advisoryTables + xacts.Tables + skippedTables) // a file of a release that had none
 }
 
 func createTables(conn *sqlite.Conn) error {
 	if err := conn.BeginImmediate(); err != nil {
 		return err
 	}
-	if err := conn.Exec(ownTables + advisoryTables + xactTables + skippedTables); err != nil {
+	if err := conn.Exec(ownTables + advisoryTables + xacts.Tables + skippedTables); err != nil {
 		return errors.Join(err, conn.Rollback())
 	}
 	return conn.Commit()

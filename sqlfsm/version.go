@@ -26,6 +26,11 @@ func (a *applier) raiseTo(next raftlog.Version) error {
 			return err
 		}
 	}
+	if next.Has(raftlog.XactCounter) {
+		if err := a.xacts.Upgrade(a.prepared.ids(), a.applied.clock); err != nil {
+			return err
+		}
+	}
 	return a.writer.conn.Run("UPDATE polyreme_applied SET format = ?1 WHERE id = 1", types.IntValue(int64(next)))
 }
 

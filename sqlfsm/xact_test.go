@@ -13,6 +13,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/xacts"
 )
 
 // drawXacts draws a range for a node and returns its first id.
@@ -37,12 +38,12 @@ func (m *machine) fate(id int64) string {
 		m.t.Fatal(err)
 	}
 	defer r.Release()
-	fate, node, err := r.Xact(id)
+	fate, node, err := xacts.LookUp(r.Conn, id)
 	if err != nil {
 		m.t.Fatal(err)
 	}
-	return map[XactFate]string{
-		XactUndecided: "undecided", XactCommitted: "committed", XactAborted: "aborted", XactForgotten: "forgotten", XactFuture: "future",
+	return map[xacts.Fate]string{
+		xacts.Undecided: "undecided", xacts.Committed: "committed", xacts.Aborted: "aborted", xacts.Forgotten: "forgotten", xacts.Future: "future",
 	}[fate] + node
 }
 
@@ -64,14 +65,14 @@ func TestXactRanges(t *testing.T) {
 	m := xactMachine(t)
 	m.wantFate(3, "future")
 	a, b := m.drawXacts("a"), m.drawXacts("b")
-	if a != xactFirst || b != a+XactRangeSize {
+	if a != xacts.First || b != a+xacts.RangeSize {
 		t.Fatalf("ranges begin at %d and %d", a, b)
 	}
 	m.reopen()
 	c := m.drawXacts("a")
 	for id, want := range map[int64]string{
 		-1: "future", 0: "forgotten", 1: "committed", 2: "committed", a: "undecideda", b - 1: "undecideda", b: "undecidedb",
-		c: "undecideda", c + XactRangeSize - 1: "undecideda", c + XactRangeSize: "future", math.MaxInt64: "future",
+		c: "undecideda", c + xacts.RangeSize - 1: "undecideda", c + xacts.RangeSize: "future", math.MaxInt64: "future",
 	} {
 		m.wantFate(id, want)
 	}
@@ -100,12 +101,12 @@ func TestFirstDecidesXact(t *testing.T) {
 	if r := m.apply(identified(id+1, insert(3)))[0]; r.Status != raftlog.ResultLost {
 		t.Errorf("a committed transaction applies again: %v", r.Status)
 	}
-	if r := m.apply(identified(id+5*XactRangeSize, insert(3)))[0]; r.Status != raftlog.Conflict {
+	if r := m.apply(identified(id+5*xacts.RangeSize, insert(3)))[0]; r.Status != raftlog.Conflict {
 		t.Errorf("an id that was never drawn: %v", r.Status)
 	}
 	m.want("2,0", "SELECT * FROM t1")
-	m.apply(settle(id + 5*XactRangeSize))
-	m.wantFate(id+5*XactRangeSize, "future")
+	m.apply(settle(id + 5*xacts.RangeSize))
+	m.wantFate(id+5*xacts.RangeSize, "future")
 }
 
 // The outcome is recorded with the effects, whatever they are. An entry that is
@@ -207,12 +208,12 @@ func TestXactTablesAreBounded(t *testing.T) {
 		for range 3 {
 			id := m.drawXacts("a")
 			var entries []*raftlog.Entry
-			for i := range int64(XactRangeSize) {
+			for i := range int64(xacts.RangeSize) {
 				entries = append(entries, identified(id+i, &raftlog.Entry{}))
 			}
 			m.apply(entries...)
 		}
-		m.clock += xactRangeLife + 1
+		m.clock += xacts.RangeLife + 1
 	}
 	m.drawXacts("a")
 	m.drawXacts("a")
@@ -227,7 +228,7 @@ func TestXactsInGroups(t *testing.T) {
 		id := m.drawXacts("a")
 		var logs []*raft.Log
 		for i := range int64(300) {
-			m.clock += xactRangeLife / 100
+			m.clock += xacts.RangeLife / 100
 			e := identified(id+i%200, entry(fmt.Sprintf("INSERT INTO t1 VALUES(%d, pg_current_xact_id())", i/2)))
 			logs = append(logs, m.log(e, settle(id+i*7%200)))
 			if i%50 == 0 {

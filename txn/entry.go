@@ -28,7 +28,7 @@ func (cm *committer) send(ctx context.Context) (result raftlog.Result, err error
 	if result.Status = statusOf(&result); result.Status == raftlog.Applied {
 		cm.index = t.decided
 	} else if result.Status == raftlog.Conflict {
-		t.releaseXact() // the log has its outcome
+		t.releaseXact(true)
 		t.xact = 0
 	}
 	return result, nil

@@ -1,7 +1,6 @@
 package txn
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -11,7 +10,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/advisorylock"
-	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/xacts"
 )
 
 // What logical replication needs of a client and its transactions.
@@ -84,13 +83,13 @@ func (cm *committer) addOrigin(e *raftlog.Entry, statement int) error {
 
 // CurrentSnapshot is pg_current_snapshot(): that of the state which the running query reads.
 func (c *Client) CurrentSnapshot() (none types.Value, err error) {
-	var s sqlfsm.XactSnapshot
+	var s xacts.Snapshot
 	switch q := c.stepping; {
 	case q != nil && q.Conn.InSnapshot():
-		s, err = sqlfsm.SnapshotOf(q.Conn)
+		s, err = xacts.SnapshotOf(q.Conn)
 	case c.tx.hasSnapshot():
 		err = c.tx.watching(c.Running(), c.tx.state, func() (err error) {
-			s, err = sqlfsm.SnapshotOf(c.tx.state.Conn)
+			s, err = xacts.SnapshotOf(c.tx.state.Conn)
 			return err
 		})
 	default: // The query reads no table.
@@ -100,14 +99,10 @@ func (c *Client) CurrentSnapshot() (none types.Value, err error) {
 		return none, err
 	}
 	c.node.Xacts.Noticed(s)
-	text := fmt.Appendf(nil, "%d:%d:", append(s.Pending, s.Max)[0], s.Max)
-	for _, id := range s.Pending {
-		text = fmt.Appendf(text, "%d,", id)
-	}
-	return types.TextBytes(bytes.TrimSuffix(text, []byte(","))), nil
+	return types.TextValue(s.String()), nil
 }
 
-func (c *Client) newestSnapshot(ctx context.Context) (s sqlfsm.XactSnapshot, err error) {
+func (c *Client) newestSnapshot(ctx context.Context) (s xacts.Snapshot, err error) {
 	if err := c.freshen(ctx); err != nil {
 		return s, err
 	}
@@ -116,7 +111,7 @@ func (c *Client) newestSnapshot(ctx context.Context) (s sqlfsm.XactSnapshot, err
 		return s, err
 	}
 	defer reader.Release()
-	return sqlfsm.SnapshotOf(reader.Conn)
+	return xacts.SnapshotOf(reader.Conn)
 }
 
 // HasWritten tells whether the transaction has changed anything.

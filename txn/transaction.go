@@ -114,7 +114,7 @@ func (t *Transaction) release(committed bool) {
 	}
 	t.releaseAdvisory(0)
 	t.Client.tx = nil
-	t.releaseXact()
+	t.releaseXact(committed)
 	t.host.Ended(committed)
 	for len(t.open) > 0 {
 		t.open[0].Close()
@@ -165,8 +165,8 @@ func (c *Client) Fail() {
 	switch n := len(t.savepoints); {
 	case n == 0: // it cannot be committed any more
 		t.releaseAdvisory(0)
-		t.releaseXact()
 		t.unlock(0)
+		t.releaseXact(false)
 		t.failExports()
 	case n == 1 && t.restarts():
 		t.releaseAdvisory(0)

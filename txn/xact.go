@@ -26,10 +26,14 @@ func (c *Client) assignXact(ctx context.Context) (int64, error) {
 	return t.xact, nil
 }
 
-// releaseXact tells that the id of the transaction, if it has one, is no longer in progress here.
-func (t *Transaction) releaseXact() {
-	t.node.Xacts.Release(t.xact)
+// releaseXact ends the id of the transaction, if it has one. decided tells that the log has its outcome.
+func (t *Transaction) releaseXact(decided bool) {
 	t.shownXact.Store(0)
+	if decided {
+		t.node.Xacts.Release(t.xact)
+	} else {
+		t.node.Xacts.Abort(t.xact)
+	}
 }
 
 // Xact is the id of the transaction in progress, 0 while it has none. Any goroutine may call it.

@@ -154,7 +154,7 @@ func TestOpenTransactions(t *testing.T) {
 	}
 }
 
-// TestTransactionIDs: clients of all nodes draw more ids than a range has at the
+// TestTransactionIDs: clients of all nodes draw many ids at the
 // same time. No id is given twice, each client's grow, and each is committed.
 func TestTransactionIDs(t *testing.T) {
 	const clients, draws = 12, 400
@@ -198,4 +198,26 @@ func TestTransactionIDs(t *testing.T) {
 	if got, want := c.Nodes[1].MustQuery(sql), fmt.Sprintf("%d|committed|committed", clients*draws); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
+}
+
+// The ids of a dead node end without anybody asking for them. Other ids stay.
+func TestIDsEndWithTheirNode(t *testing.T) {
+	c := harness.Start(t, 3)
+	dying := c.Leader()
+	other := c.Nodes[(slices.Index(c.Nodes, dying)+1)%3]
+	one(t, dying.Connect(), "BEGIN; SELECT pg_current_xact_id()")
+	preparing, open := dying.Connect(), other.Connect()
+	prepared := one(t, preparing, "BEGIN; SELECT pg_current_xact_id()")
+	one(t, preparing, "PREPARE TRANSACTION 'p'")
+	want := prepared + "," + one(t, open, "BEGIN; SELECT pg_current_xact_id()")
+	dying.Kill()
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+		got, err := other.Query("SELECT split_part(pg_current_snapshot()::text, ':', 3)")
+		if got == want {
+			break
+		} else if time.Now().After(deadline) {
+			t.Fatalf("running: %q, %v; want %s", got, err, want)
+		}
+	}
+	one(t, open, "COMMIT")
 }

@@ -59,7 +59,7 @@ func start(c *Registry, f *databases.File) *Database {
 		Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Leads: leads, Logger: c.Logger, LockWaits: &c.Traffic.LockWaits,
 		Inherited: &c.Traffic.Inherited,
 		Catalogs:  plans.NewCatalogs(f.Store), Plans: plans.NewCache(), Statistics: &statistics.Known{Store: f.Store}, OIDs: oid.New(log, time.Now),
-		Xacts:    xactid.New(xactid.Config{Node: log.ID(), Log: log, Store: f.Store, Now: time.Now, Ask: log.askXact, Urge: log.urgeXacts, Logger: c.Logger}),
+		Xacts:    xactid.New(xactid.Config{Node: log.ID(), Log: log, Store: f.Store, Now: time.Now, Ask: log.askXacts, Leader: c.writingLeader, Urge: log.urgeXacts, Logger: c.Logger}),
 		Advisory: advisorylock.New(advisorylock.Config{Node: log.ID(), Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Logger: c.Logger}),
 	}
 	if c.Probes != nil {
@@ -88,7 +88,8 @@ func start(c *Registry, f *databases.File) *Database {
 	d.Advisory.Start()
 	d.running.Go(func() { d.locks.Run(d.Open) })
 	forget := d.forgetter(c.Counts)
-	d.running.Go(func() { each(d.Open, func() { d.returnValues(); d.Xacts.Tend(d.Open); forget() }) })
+	d.running.Go(func() { each(d.Open, func() { d.returnValues(); forget() }) })
+	d.running.Go(func() { each(d.Open, func() { d.Xacts.Tend(d.Open) }) })
 	d.repeat((&sweep.Sweeper{Propose: d.propose, Store: f.Store, Now: time.Now, Logger: c.Logger}).Sweep)
 	d.repeat((&sweep.Builds{Propose: d.propose, Store: f.Store, Locks: d.locks, Logger: c.Logger}).Sweep)
 	if f.Database == 0 {
@@ -102,6 +103,15 @@ func start(c *Registry, f *databases.File) *Database {
 	}
 	d.repeat((&statistics.Watcher{Analyzer: d.analyzer(), Known: d.Statistics, Analyzed: analyzed}).Look)
 	return d
+}
+
+// writingLeader returns the id of the leader, or "" if there is none or the cluster is read-only.
+func (r *Registry) writingLeader() string {
+	if r.ReadOnly != nil && r.ReadOnly() {
+		return ""
+	}
+	id, _ := r.Cluster.Leader()
+	return id
 }
 
 // idleValues is for how long nobody must have drawn from a sequence before the node gives back what it has drawn ahead.

@@ -38,7 +38,7 @@ type Cluster interface {
 // OID comes before the payload (uint32, big endian).
 const (
 	lockMethod   = cluster.MethodUserMin + 1
-	xactMethod   = 210 // whether a transaction is in progress
+	xactMethod   = 210 // whether some transactions are in progress
 	usageMethod  = 212 // how full the queues of notifications are; the answer is a float64, big endian
 	graftMethod  = 218 // a graftCall as JSON; it is answered when the node is ready
 	urgeMethod   = 242 // to settle the transaction ids below one (int64, big endian)
@@ -154,13 +154,20 @@ func (w within) address(method uint8, payload []byte) (uint8, []byte) {
 	return method + 1, append(binary.BigEndian.AppendUint32(nil, w.file.Database), payload...)
 }
 
-// askXact asks another node whether a transaction that it began is in progress.
-func (w within) askXact(ctx context.Context, id string, xact int64) (xactid.State, error) {
-	reply, err := w.call(ctx, id, xactMethod, binary.BigEndian.AppendUint64(nil, uint64(xact)))
-	if err != nil || len(reply) != 1 {
-		return 0, cmp.Or(err, raftlog.ErrCorrupt)
+// askXacts asks another node whether some transactions that it began are in progress.
+func (w within) askXacts(ctx context.Context, node string, ids ...int64) (states []xactid.State, err error) {
+	var payload []byte
+	for _, id := range ids {
+		payload = binary.BigEndian.AppendUint64(payload, uint64(id))
 	}
-	return xactid.State(reply[0]), nil
+	reply, err := w.call(ctx, node, xactMethod, payload)
+	if err != nil || len(reply) != len(ids) {
+		return nil, cmp.Or(err, raftlog.ErrCorrupt)
+	}
+	for _, state := range reply {
+		states = append(states, xactid.State(state))
+	}
+	return states, nil
 }
 
 // urgeXacts has another node settle its transaction ids below one. Whoever still sees them in progress urges it again.
@@ -226,18 +233,23 @@ func (d *Database) grantNow(_ context.Context, payload []byte) ([]byte, error) {
 	return nil, cluster.ErrLater
 }
 
-func (d *Database) answerXact(_ context.Context, payload []byte) ([]byte, error) {
-	if len(payload) != 8 {
+func (d *Database) answerXact(_ context.Context, payload []byte) (states []byte, err error) {
+	if len(payload)%8 != 0 {
 		return nil, raftlog.ErrCorrupt
 	}
-	return []byte{byte(d.Xacts.State(int64(binary.BigEndian.Uint64(payload))))}, nil
+	for id := range slices.Chunk(payload, 8) {
+		states = append(states, byte(d.Xacts.State(int64(binary.BigEndian.Uint64(id)))))
+	}
+	return states, nil
 }
 
 func (d *Database) answerUrge(_ context.Context, payload []byte) ([]byte, error) {
 	if len(payload) != 8 {
 		return nil, raftlog.ErrCorrupt
 	}
-	d.Xacts.SettleSoon(int64(binary.BigEndian.Uint64(payload)))
+	if below := int64(binary.BigEndian.Uint64(payload)); below != 0 {
+		d.Xacts.SettleSoon(below)
+	}
 	return nil, nil
 }
 

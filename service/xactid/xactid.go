@@ -1,13 +1,13 @@
 // Package xactid gives out the transaction ids of a node, and tells what became of any.
 //
-// Ids come in ranges, drawn through the log, which records the outcome of each that
-// commits. Of one without a record the node that gave it out says whether it is in progress;
-// else the log decides that it never commits.
+// An entry of the log draws each id, and the entry of its transaction ends it (package xacts). Readers of an outbox wait for the oldest running id,
+// so every other id has to be aborted soon: by its node after a rollback, and by the leader if that node is gone (sweep.go).
 package xactid
 
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -16,15 +16,14 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/xacts"
 )
 
 const (
-	// rangeUse is how long ids of a range are given out. Much less than the
-	// state machine keeps a range: what is left of it bounds the life of a
-	// transaction with an id.
-	rangeUse = 10 * time.Minute
+	// settleLimit bounds each wait of an abort. One that fails is made again by Tend.
+	settleLimit = time.Second
 	// askLimit bounds the question to the node that gave out an id. A node that
-	// does not answer has lost its open transactions to whoever asks for thex.
+	// does not answer has lost its open transactions to whoever asks for them.
 	askLimit = 3 * time.Second
 	// readerLimit bounds the wait for a connection by a statement that has one.
 	readerLimit = 5 * time.Second
@@ -53,55 +52,37 @@ type Config struct {
 	Log   Log
 	Store *sqlfsm.Store
 	Now   func() time.Time
-	// Ask asks another node for its State of an id; nil where there is none.
-	Ask func(ctx context.Context, node string, id int64) (State, error)
-	// Urge has another node call SettleSoon.
+	// Ask asks another node for its State of some ids. A node of release 0.3 takes only one.
+	Ask func(ctx context.Context, node string, ids ...int64) ([]State, error)
+	// Leader returns the id of the leader, or "" if that must not write.
+	Leader func() string
+	// Urge has another node keep the database open, and call SettleSoon unless below is 0.
 	Urge   func(ctx context.Context, node string, below int64)
 	Logger *slog.Logger
 }
 
 // IDs are those of one node. It knows which are open.
 type IDs struct {
-	config  Config
-	drawing chan struct{} // held (one token) while a range is drawn
+	config Config
+	sweeper
 
-	mu        sync.Mutex // guards what follows
-	next, end int64      // what is left of the range
-	left      int64      // the end of the ranges so far
-	until     time.Time  // when the range is given up
-	open      map[int64]struct{}
-	urged     map[string]int64 // the nodes that are to settle their ids, and below which
+	mu   sync.Mutex // guards what follows
+	open map[int64]struct{}
+	// last is the greatest id that this node has got. begun has what that was when each draw began that is still on its way, in order.
+	last  int64
+	begun []int64
+	ranges
 }
 
-// New returns IDs that have no range yet.
+// New returns the IDs of a node that has no transaction.
 func New(config Config) *IDs {
-	return &IDs{config: config, drawing: make(chan struct{}, 1), open: map[int64]struct{}{}, urged: map[string]int64{}}
+	return &IDs{config: config, open: map[int64]struct{}{}, ranges: ranges{drawing: make(chan struct{}, 1), urged: map[string]int64{}}}
 }
 
-// take gives out an id of the range, 0 when none is left. The id is open until
-// Release.
-func (x *IDs) take(now time.Time) int64 {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	if x.next == x.end || now.After(x.until) {
-		x.end = x.next
-		return 0
-	}
-	id := x.next
-	x.next++
-	x.open[id] = struct{}{}
-	return id
-}
+// counted tells whether the cluster has left format 7.
+func (x *IDs) counted() bool { return x.config.Store.Version().Has(raftlog.XactCounter) }
 
-// refill begins a range.
-func (x *IDs) refill(first int64, until time.Time) {
-	x.mu.Lock()
-	x.next, x.end, x.until = first, first+sqlfsm.XactRangeSize, until
-	x.left = x.end
-	x.mu.Unlock()
-}
-
-// Release tells that the transaction has ended, 0 that it had no id.
+// Release tells that the log has the outcome of an id. It takes 0 for none.
 func (x *IDs) Release(id int64) {
 	if id == 0 {
 		return
@@ -111,11 +92,37 @@ func (x *IDs) Release(id int64) {
 	x.mu.Unlock()
 }
 
+// Abort tells that a transaction has ended, and that the log may not know it. It takes 0, and an id that was released.
+func (x *IDs) Abort(id int64) {
+	if id == 0 {
+		return
+	}
+	x.mu.Lock()
+	_, open := x.open[id]
+	delete(x.open, id)
+	x.mu.Unlock()
+	if open && x.counted() {
+		x.abort(context.Background(), []int64{id})
+	}
+}
+
+// abort tries once to have the log abort some ids.
+func (x *IDs) abort(ctx context.Context, ids []int64) {
+	if len(ids) == 0 {
+		return
+	}
+	params := make([]types.Value, len(ids))
+	for i, id := range ids {
+		params[i] = types.IntValue(id)
+	}
+	_, _ = x.control(ctx, settleLimit, raftlog.OpSettleXact, params...)
+}
+
 // State tells what this node knows of an id that it gave out.
 func (x *IDs) State(id int64) State {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if _, ok := x.open[id]; ok {
+	if _, ok := x.open[id]; ok || len(x.begun) > 0 && id > x.begun[0] { // A draw may be about to get it.
 		return Open
 	}
 	if id >= x.next && id < x.end {
@@ -127,7 +134,7 @@ func (x *IDs) State(id int64) State {
 // Draw gives out a transaction id. The limit is for how long a majority of the nodes may be
 // out of reach.
 func (x *IDs) Draw(ctx context.Context, limit time.Duration) (int64, error) {
-	for {
+	for !x.counted() {
 		if id := x.take(x.config.Now()); id != 0 {
 			return id, nil
 		}
@@ -135,30 +142,23 @@ func (x *IDs) Draw(ctx context.Context, limit time.Duration) (int64, error) {
 			return 0, err
 		}
 	}
-}
+	x.mu.Lock()
+	before := x.last
+	x.begun = append(x.begun, before)
+	x.mu.Unlock()
 
-// drawRange draws the next range through the log. Of those who want one at the
-// same time the first does.
-func (x *IDs) drawRange(ctx context.Context, limit time.Duration) error {
-	select {
-	case x.drawing <- struct{}{}:
-		defer func() { <-x.drawing }()
-	default:
-		select {
-		case x.drawing <- struct{}{}:
-			<-x.drawing
-			return nil
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
-	}
-	now := x.config.Now()
-	result, err := x.control(ctx, limit, raftlog.OpDrawXacts, x.leaveRange(true, 0)...)
+	result, err := x.control(ctx, limit, raftlog.OpBeginXact, types.TextValue(x.config.Node))
+
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	at := slices.Index(x.begun, before)
+	x.begun = slices.Delete(x.begun, at, at+1)
 	if err != nil {
-		return err
+		return 0, err
 	}
-	x.refill(int64(result.Number), now.Add(rangeUse))
-	return nil
+	id := int64(result.Number)
+	x.open[id], x.last = struct{}{}, max(x.last, id)
+	return id, nil
 }
 
 // control puts a control command into the log, on behalf of a client with a limit.
@@ -181,11 +181,14 @@ func (x *IDs) control(ctx context.Context, limit time.Duration, kind raftlog.OpK
 // Status is pg_xact_status. What nobody recorded is in progress where its
 // node says so, and is decided in the log otherwise.
 func (x *IDs) Status(ctx context.Context, id int64, limit time.Duration) (string, error) {
-	if x.State(id) == Open {
+	x.mu.Lock()
+	_, open := x.open[id]
+	x.mu.Unlock()
+	if open {
 		return "in progress", nil
 	}
 	fate, node, err := x.fate(ctx, id)
-	if err == nil && fate == sqlfsm.XactUndecided {
+	if err == nil && fate == xacts.Undecided {
 		switch x.ask(ctx, node, id) {
 		case Open:
 			return "in progress", nil
@@ -200,13 +203,13 @@ func (x *IDs) Status(ctx context.Context, id int64, limit time.Duration) (string
 		return "", err
 	}
 	switch fate {
-	case sqlfsm.XactUndecided: // it is prepared
+	case xacts.Undecided: // it is prepared
 		return "in progress", nil
-	case sqlfsm.XactCommitted:
+	case xacts.Committed:
 		return "committed", nil
-	case sqlfsm.XactAborted:
+	case xacts.Aborted:
 		return "aborted", nil
-	case sqlfsm.XactFuture:
+	case xacts.Future:
 		return "", builtin.ErrFutureXact(id)
 	}
 	return "", nil
@@ -214,12 +217,8 @@ func (x *IDs) Status(ctx context.Context, id int64, limit time.Duration) (string
 
 // fate reads what is recorded of an id, in a state that has all that was
 // acknowledged.
-func (x *IDs) fate(ctx context.Context, id int64) (sqlfsm.XactFate, string, error) {
-	index, err := x.config.Log.ReadIndex(ctx)
-	if err != nil {
-		return 0, "", err
-	}
-	if err := x.config.Log.WaitApplied(ctx, index); err != nil {
+func (x *IDs) fate(ctx context.Context, id int64) (xacts.Fate, string, error) {
+	if err := x.catchUp(ctx); err != nil {
 		return 0, "", err
 	}
 	ctx, done := context.WithTimeoutCause(ctx, readerLimit,
@@ -230,7 +229,16 @@ func (x *IDs) fate(ctx context.Context, id int64) (sqlfsm.XactFate, string, erro
 		return 0, "", err
 	}
 	defer reader.Release()
-	return reader.Xact(id)
+	return xacts.LookUp(reader.Conn, id)
+}
+
+// catchUp waits until this node has all that was acknowledged.
+func (x *IDs) catchUp(ctx context.Context) error {
+	index, err := x.config.Log.ReadIndex(ctx)
+	if err != nil {
+		return err
+	}
+	return x.config.Log.WaitApplied(ctx, index)
 }
 
 // ask asks the node that gave out an id.
@@ -238,15 +246,12 @@ func (x *IDs) ask(ctx context.Context, node string, id int64) State {
 	if node == x.config.Node {
 		return x.State(id)
 	}
-	if x.config.Ask == nil {
-		return Ended
-	}
 	ctx, done := context.WithTimeout(ctx, askLimit)
 	defer done()
-	state, err := x.config.Ask(ctx, node, id)
+	states, err := x.config.Ask(ctx, node, id)
 	if err != nil {
 		x.config.Logger.Info("node of a transaction does not answer: its outcome is decided without it", "node", node, "err", err)
 		return Ended
 	}
-	return state
+	return states[0]
 }

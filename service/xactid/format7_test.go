@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/xacts"
 )
 
 func TestXactRange(t *testing.T) {
@@ -22,7 +22,7 @@ func TestXactRange(t *testing.T) {
 	x.Release(0)
 	for id, want := range map[int64]State{
 		2: Ended, a: Ended, b: Open, 5: Unused,
-		2 + sqlfsm.XactRangeSize: Unused, 3 + sqlfsm.XactRangeSize: Ended,
+		2 + xacts.RangeSize: Unused, 3 + xacts.RangeSize: Ended,
 	} {
 		if got := x.State(id); got != want {
 			t.Errorf("id %d: got %v, want %v", id, got, want)
@@ -35,7 +35,7 @@ func TestXactRange(t *testing.T) {
 		t.Errorf("what is left of it: got %v", got)
 	}
 	x.refill(5000, now.Add(rangeUse))
-	for i := range int64(sqlfsm.XactRangeSize) {
+	for i := range int64(xacts.RangeSize) {
 		if id := x.take(now); id != 5000+i {
 			t.Fatalf("id %d, want %d", id, 5000+i)
 		}
