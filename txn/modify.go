@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"polyreme/locks"
-	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
@@ -99,14 +98,6 @@ func (t *Transaction) execute(ctx context.Context, p *Portal, w Writing, take fu
 	}
 	end(err)
 	return err
-}
-
-// RowVersion is the version that the transaction gives the rows which it writes.
-func (t *Transaction) RowVersion() int64 {
-	if t.version == 0 {
-		t.version = builtin.VersionAt(t.moment)
-	}
-	return t.version
 }
 
 // Writes counts the statements of the transaction that have changed rows, also those of functions.

@@ -99,6 +99,9 @@ func (t *Transaction) watching(ctx context.Context, s *state, work func() error)
 func (t *Transaction) query(ctx context.Context, p *Portal, v view, host exec.Host) (*resultset.Query, error) {
 	err := t.refuseOldCtids(p.Plan)
 	if err == nil {
+		err = t.beforeXmin(ctx, p.Plan)
+	}
+	if err == nil {
 		err = v.state.Resume(ctx)
 	}
 	if err != nil {

@@ -76,8 +76,9 @@ type Transaction struct {
 	// queried tells that a statement has seen data, so that the modes cannot change any more.
 	queried bool
 	moment  raftlog.Moment
-	// version is RowVersion, and xact the id of the transaction. Each is 0 before it is needed.
-	version, xact int64
+	// xact is the id of the transaction, and 0 before it is needed.
+	xact    int64
+	version rowVersion
 	// initial are the settings to return to on rollback.
 	initial *settings.State
 	// end is when transaction_timeout ends it, or zero for never.

@@ -21,6 +21,7 @@ func (c *Client) assignXact(ctx context.Context) (int64, error) {
 			return 0, err
 		}
 		t.xact = id
+		t.restamp()
 		c.shownXact.Store(id)
 	}
 	return t.xact, nil

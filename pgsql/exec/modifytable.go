@@ -103,6 +103,9 @@ func (t Turn) Assign(rival, excluded Row, new []types.Value) (err error) {
 	return nil
 }
 
+// Returns tells whether the write has RETURNING.
+func (t Turn) Returns() bool { return t.it.Returns }
+
 // Return adds a row to those of the ModifyTable. Its values must not change any more. Only the rows of an INSERT may come
 // after the call of Write that they belong to. old is the version that the row has replaced, unless the action inserts.
 func (t Turn) Return(row, old Row) {

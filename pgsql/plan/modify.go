@@ -289,7 +289,7 @@ func (st *Statement) finishParts() {
 		return
 	}
 	for _, part := range st.Modify.Parts {
-		part.Params, part.path, part.Tag, part.NamesCtid, part.TakesCtid = st.Params, st.path, st.Tag, st.NamesCtid, st.TakesCtid
+		part.Params, part.path, part.Tag, part.NamesCtid, part.TakesCtid, part.NamesXmin = st.Params, st.path, st.Tag, st.NamesCtid, st.TakesCtid, st.NamesXmin
 		if len(part.ReadsRelations) > 0 && (!part.Direct || part.Depends == nil) {
 			part.Depends, part.names = st.Depends, st.names
 		}

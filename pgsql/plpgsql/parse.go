@@ -53,6 +53,7 @@ func newParser(s *Signature, body string, in Types) (*parser, error) {
 	}
 	p := &parser{types: in, body: body, tokens: tokens, function: &Function{Signature: s}, line: 1}
 	p.scope = &scope{names: map[string]int{}, function: p.function, label: s.label()}
+	p.function.namesXmin = slices.ContainsFunc(tokens, func(t parse.Token) bool { return t.Text == "xmin" })
 	p.arguments()
 	return p, nil
 }

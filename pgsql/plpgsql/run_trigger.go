@@ -16,8 +16,9 @@ type Trigger struct {
 	Fields                       []Field       // of the relation
 	RowType                      types.OID     // that has them
 	Old, New                     []types.Value // nil: not there (NULL)
-	OldVersion, NewVersion       types.Value   // their xmin; NULL where rows have no versions
 	Transitions                  []Transition
+	// Versions returns the xmin of these rows, or NULL where rows have no versions. That may take long. It is nil without rows.
+	Versions func() (old, new types.Value, err error)
 }
 
 // CallTrigger runs a trigger function. The row is that of RETURN, nil for NULL.
@@ -25,7 +26,13 @@ func CallTrigger(ctx context.Context, f *Function, host Host, t *Trigger) (row [
 	c := newCall(f, host)
 	defer c.leave()
 	c.values[f.trigger], c.values[f.trigger+1] = c.rowOf(t, t.New), c.rowOf(t, t.Old)
-	for i, v := range t.variables() {
+	var old, new types.Value
+	if f.namesXmin && t.Versions != nil {
+		if old, new, err = t.Versions(); err != nil {
+			return nil, err
+		}
+	}
+	for i, v := range t.variables(old, new) {
 		c.values[f.trigger+2+i].scalar = v
 	}
 	if c.tables, err = newTransitions(t.Transitions, t.Fields); err != nil {
@@ -63,7 +70,7 @@ func (c *call) rowOf(t *Trigger, row []types.Value) value {
 }
 
 // variables are the values of triggerVariables, but for NEW and OLD.
-func (t *Trigger) variables() []types.Value {
+func (t *Trigger) variables(oldVersion, newVersion types.Value) []types.Value {
 	var argv types.Value
 	if len(t.Args) > 0 { // counted from 0
 		args := types.Array{Dims: []types.ArrayDim{{Len: int32(len(t.Args))}}}
@@ -76,6 +83,6 @@ func (t *Trigger) variables() []types.Value {
 	return []types.Value{
 		types.TextValue(t.Name), types.TextValue(t.When), types.TextValue(t.Level), types.TextValue(t.Operation),
 		types.IntValue(int64(t.Relation)), table, table, types.TextValue(t.Schema), types.IntValue(int64(len(t.Args))), argv,
-		t.NewVersion, t.OldVersion,
+		newVersion, oldVersion,
 	}
 }

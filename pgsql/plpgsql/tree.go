@@ -17,6 +17,7 @@ type Function struct {
 	shapes    []*shape    // that records have had
 	copied    []types.OID // the domains and composite types that variables have from columns
 	sql       bool        // it is written in SQL
+	namesXmin bool        // its body has that word
 
 	printsParams bool // plpgsql.print_strict_params
 	// Shadowing is what the check shadowed_variables has to say.

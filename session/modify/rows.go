@@ -132,7 +132,7 @@ func (r *run) shown(e event, old bool) exec.Row {
 	both := e.row()
 	row := exec.Row{Values: both.New, Table: uint32(e.frame[plan.SlotTable].Int64()), RowID: e.frame[plan.SlotPlace].Int64(), Found: e.Event != catalog.OnInsert}
 	if old || both.New == nil {
-		row.Values, row.Version = both.Old, e.frame[plan.SlotVersion]
+		row.Values, row.Version = both.Old, r.tx.Restamped(e.frame[plan.SlotVersion])
 	} else {
 		row.RowID, row.Version = e.newPlace().row, r.newVersion(e)
 	}
@@ -335,6 +335,9 @@ func (r *run) done(e event) error {
 	e = e.up()
 	if e.Counts {
 		r.result.Changed++
+	}
+	if r.plan.NamesXmin && e.turn.Returns() {
+		r.tx.KeepRowVersion()
 	}
 	row, old := r.shown(e, false), r.shown(e, true)
 	if e.moved {

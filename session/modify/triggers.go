@@ -280,7 +280,10 @@ func (r *run) data(t *plan.RowTrigger, e event) *plpgsql.Trigger {
 		Relation: e.Relation.OID, Schema: e.Relation.SchemaName, Table: e.Relation.Name, Fields: of.fields, Old: row.Old, New: row.New,
 	}
 	if e.frame != nil {
-		data.OldVersion, data.NewVersion = e.frame[plan.SlotVersion], r.newVersion(e)
+		data.Versions = func() (old, new types.Value, err error) {
+			err = r.tx.SettleRowVersion(r.ctx, e.Relation)
+			return r.tx.Restamped(e.frame[plan.SlotVersion]), r.newVersion(e), err
+		}
 	}
 	if t.OldTable != "" {
 		data.Transitions = append(data.Transitions, plpgsql.Transition{Name: t.OldTable, Rows: of.tables[0]})

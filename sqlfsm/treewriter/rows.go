@@ -9,7 +9,7 @@ import (
 	"polyreme/sqlfsm/sqlite"
 )
 
-// foundParams is how many parameters name an old row: its rowid and its hash.
+// foundParams is how many parameters name an old row: its rowid, and its hash or NULL for any.
 const foundParams = 2
 
 func (w *Writer) writeRows(op *raftlog.Operation) error {
@@ -81,7 +81,7 @@ func (w *Writer) prepareRow(c *boundChange, rows *sqlite.Editor, params []types.
 	}
 	if err := rows.ReadRow(t.DeclaredTable, row.Old); err != nil {
 		return err
-	} else if w.hash(w.pick(row.Old, c.old)) != params[1].Int64() {
+	} else if !params[1].IsNull() && w.hash(w.pick(row.Old, c.old)) != params[1].Int64() {
 		return ErrRefused
 	}
 	if row.NewRowID = row.OldRowID; c.Action == raftlog.Update {

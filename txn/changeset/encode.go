@@ -99,7 +99,7 @@ func (e *encoder) note(k *kind, note []byte) error {
 func (e *encoder) row(k *kind, v *writebuffer.Version) error {
 	key, automatic := e.keyOf(k, v)
 	if k.change.Moves && v.Deleted() {
-		e.left = [2]types.Value{key, types.IntValue(v.Hash)}
+		e.left = [2]types.Value{key, e.hashOf(v)}
 		return nil
 	}
 	if k != e.kind || automatic != e.automatic {
@@ -109,13 +109,22 @@ func (e *encoder) row(k *kind, v *writebuffer.Version) error {
 		e.op, e.kind, e.automatic = e.operationOf(k, automatic), k, automatic
 	}
 	if v.Found() {
-		e.op.Params = append(e.op.Params, key, types.IntValue(v.Hash))
+		e.op.Params = append(e.op.Params, key, e.hashOf(v))
 	} else if k.change.Action == raftlog.Update {
 		e.op.Params = append(e.op.Params, e.left[:]...)
 	} else if len(e.op.Change.New) > len(k.fields) {
 		e.op.Params = append(e.op.Params, key)
 	}
 	return e.addFields(v, k.fields)
+}
+
+// hashOf returns the condition on the old row of a version. After Set.Restamp the hashes of the transaction's own rows are out of date. Such a row needs
+// none, since the same entry has just written it.
+func (e *encoder) hashOf(v *writebuffer.Version) types.Value {
+	if e.set.restamped && v.OverOwn() {
+		return types.Value{}
+	}
+	return types.IntValue(v.Hash)
 }
 
 // keyOf returns what the log knows a row by. For a row that apply numbers, that is its place among the new rows. In format 7 it is NULL at first,

@@ -154,7 +154,7 @@ func (w *writer) move(leave, arrive writebuffer.Change, rows []*tablewriter.Chan
 	w.tally.Moved += int64(len(rows))
 	arrive.Fields = w.rows.Fields(w.Table.Names)
 	for _, c := range rows {
-		leave.RowID, leave.Hash = c.Place, c.Hash
+		leave.RowID, leave.Hash, leave.OverOwn = c.Place, c.Hash, c.OverOwn
 		if err := w.rows.Delete(&leave); err != nil {
 			return err
 		}
@@ -206,7 +206,7 @@ func (w *writer) append(change raftlog.RowChange, rows []*tablewriter.Change, as
 	next := w.describe(change)
 	for i := 0; err == nil && i < len(rows); i++ {
 		c := rows[i]
-		next.RowID, next.Hash, next.Values = c.Place, c.Hash, next.Values[:0]
+		next.RowID, next.Hash, next.OverOwn, next.Values = c.Place, c.Hash, c.OverOwn, next.Values[:0]
 		switch change.Action {
 		case raftlog.Delete:
 			err = w.rows.Delete(&next)
@@ -252,6 +252,13 @@ func (t *Tally) weigh(c *writebuffer.Change, oldBytes int64) {
 		t.Jumps++
 	}
 	t.lastRow = c.RowID
+}
+
+// Restamp gives the rows that have one version another, also those of a batch that is not stored yet. The entry must be of format 8.
+func (s *Set) Restamp(was, is int64) {
+	s.restamped = true
+	s.Buffer(nil).Substitute(catalog.VersionColumn, was, is)
+	s.Session.Local.Substitute(catalog.VersionColumn, was, is)
 }
 
 // Assume gives a row some values that another transaction is about to commit. The log gets nothing of that.

@@ -34,6 +34,8 @@ type Set struct {
 	// footprint is that of all statements. A rollback leaves it. settled tells that Settle was called.
 	footprint catalog.Footprint
 	settled   bool
+	// restamped tells that Restamp was called.
+	restamped bool
 	// unclaimed has the tables of SkipClaims. A rollback leaves them.
 	unclaimed map[uint32]bool
 	// notified has channels and payloads in turn.

@@ -27,6 +27,8 @@ type Change struct {
 	Place int64
 	// Hash is that of all fields of the old row but its rowid.
 	Hash int64
+	// OverOwn tells that the old row has the version of this transaction.
+	OverOwn bool
 	// OldBytes is about the size of these fields.
 	OldBytes int64
 	// New has the fields of the new row, or is nil. An UPDATE that leaves the rowid lacks those that its statement has no values for.
@@ -176,6 +178,7 @@ func (b *Batch) replace(c *Change, row Row) (whole []types.Value, err error) {
 	}
 	b.hashed = descriptor.AppendOthers(b.hashed[:0], table, whole)
 	c.Hash, c.OldBytes = b.round.writer.Host.Hash(b.hashed), descriptor.RecordBytes(b.hashed)
+	c.OverOwn = table.Version != descriptor.None && whole[table.Version].Int64() == b.round.writer.Version
 	mode := locks.ForUpdate
 	if c.New != nil {
 		mode, c.Differs = locks.ForNoKeyUpdate, b.flags.take(len(whole))

@@ -41,6 +41,10 @@ type Buffer struct {
 	garbage int64
 	steps   int64
 
+	// substituted and substitutes are what Substitute was given.
+	substituted string
+	substitutes map[int64]int64
+
 	// previous reads the version that a change builds on.
 	previous versionReader
 	record   []byte
@@ -234,4 +238,16 @@ func (b *Buffer) makeRoom() error {
 		b.trees[last].listed, b.trees = false, b.trees[:last]
 	}
 	return nil
+}
+
+// Substitute has all versions show another number in the place of one, in all views. The field is the same in each call, and no index reads it. It takes nil.
+func (b *Buffer) Substitute(field string, was, is int64) {
+	if b == nil {
+		return
+	}
+	if b.substitutes == nil {
+		b.substituted, b.substitutes = field, map[int64]int64{}
+	}
+	const entryBytes = 32
+	b.substitutes[was], b.garbage = is, b.garbage+entryBytes
 }

@@ -44,7 +44,7 @@
 //
 // # Invariants
 //
-//  1. What a view shows never changes, unless the buffer is rolled back to an earlier one. Such a view must not be read any more.
+//  1. What a view shows never changes but by Buffer.Substitute, unless the buffer is rolled back to an earlier one. Such a view must not be read any more.
 //  2. A cursor seeks its last key again when its tree has changed. So changes and merges do not disturb it.
 //  3. The snapshot under a view has the stored rows that the view's versions were made from. The transaction's row locks see to that.
 //  4. A change that fails for a file leaves the buffer whole, with or without that change. A rollback then undoes it as any other.

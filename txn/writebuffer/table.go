@@ -103,6 +103,8 @@ type Change struct {
 	RowID int64
 	// Hash is that of the old row, if there is one.
 	Hash int64
+	// OverOwn tells that the transaction itself has written that old row.
+	OverOwn bool
 	// Fields are the numbers of those that get the Values.
 	Fields []int
 	Values []types.Value
@@ -125,6 +127,9 @@ func (t *Table) change(c *Change, kind flags) error {
 		return err
 	}
 	v.Tag, v.Hash = c.Tag, c.Hash
+	if c.OverOwn {
+		v.flags |= isOverOwn
+	}
 	for i, field := range c.Fields {
 		if err := t.assign(&v.cells[field], c.Values[i]); err != nil {
 			return err

@@ -40,6 +40,7 @@ const (
 	isWhole         // The row has no field of a stored one.
 	isFound         // The change had an old row, and the record has its hash.
 	isFirst         // The buffer has no earlier version of the row.
+	isOverOwn       // Change.OverOwn
 )
 
 // cell is a field of a version. A long value is not in the cell, but has so many bytes at a place of Buffer.long.
@@ -65,6 +66,9 @@ func (v *Version) Found() bool { return v.flags&isFound != 0 }
 // First tells whether that change was the first of its row, so that Found and Hash are about the stored row.
 func (v *Version) First() bool { return v.flags&isFirst != 0 }
 
+// OverOwn is Change.OverOwn of the last change, unless that was the first.
+func (v *Version) OverOwn() bool { return v.flags&(isOverOwn|isFirst) == isOverOwn }
+
 // has tells whether the version knows a field without the stored row.
 func (v *Version) has(field int) bool {
 	return v.flags&isWhole != 0 || field < len(v.cells) && v.cells[field].given || v.Table.fields[field].added
@@ -76,6 +80,11 @@ func (v *Version) Value(field int) (types.Value, error) {
 		return v.Table.fields[field].missing, nil
 	}
 	c := &v.cells[field]
+	if b := v.Table.buffer; b.substitutes != nil && v.Table.fields[field].name == b.substituted {
+		if other, has := b.substitutes[c.value.Int64()]; has {
+			return types.IntValue(other), nil
+		}
+	}
 	if c.long > 0 && c.value.Bytes == nil {
 		record, _, err := v.Table.buffer.long.NewReader(c.place, int(c.long)+binary.MaxVarintLen64).Next()
 		if int64(len(record)) != c.long {

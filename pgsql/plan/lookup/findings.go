@@ -53,6 +53,7 @@ type behavior struct {
 	Volatile     bool          // it has a volatile operator or function
 	CtidsOf      []*tree.Entry // whose column ctid it names
 	SeeksCtid    bool          // it names one of these columns in a condition
+	NamesXmin    bool          // it names that column of a table
 	KeptSequence bool          // it draws from a sequence that is not temporary
 	DrawsFrom    []uint32      // those of them that it names by a constant
 }
