@@ -243,19 +243,16 @@ func (c *capture) addRow(t *capturedTable, row *treewriter.Change) error {
 		}
 		t.places = append(t.places, place)
 	}
-	r := changes.Record{Kind: changes.Delete, Relation: t.Relation}
+	var old, new []types.Value
+	if row.Old != nil {
+		c.row[0] = t.read(c.row[0][:0], func(place int) types.Value { return row.Old[place] }, row.OldRowID, row.New == nil)
+		old = c.row[0]
+	}
 	if row.New != nil {
 		c.row[1] = t.read(c.row[1][:0], func(place int) types.Value { return row.New[place] }, row.NewRowID, false)
-		r.Kind, r.New = changes.Update, c.row[1]
+		new = c.row[1]
 	}
-	if row.Old == nil {
-		r.Kind = changes.Insert
-	} else {
-		c.row[0] = t.read(c.row[0][:0], func(place int) types.Value { return row.Old[place] }, row.OldRowID, true)
-		if r.Old = c.row[0]; !t.needsOld(&r) {
-			r.Old = nil
-		}
-	}
+	r := t.RowRecord(old, new)
 	c.add(&r)
 	return nil
 }
@@ -289,7 +286,7 @@ func (c *capture) change(t *capturedTable, change *sqlite.Change) {
 	case change.Op == sqlite.Delete:
 		r.Kind = changes.Delete
 	}
-	if r.Old != nil && !t.needsOld(&r) {
+	if r.Old != nil && !t.NeedsOld(r.Old, r.New) {
 		r.Old = nil
 	}
 	c.add(&r)
@@ -322,16 +319,6 @@ func (t *capturedTable) read(row []types.Value, column func(place int) types.Val
 		}
 	}
 	return row
-}
-
-// needsOld tells whether a consumer needs the old columns to find the row.
-func (t *capturedTable) needsOld(r *changes.Record) bool {
-	for i, column := range t.Columns {
-		if column.Key && (r.New == nil || !r.Old[i].Identical(r.New[i])) {
-			return true
-		}
-	}
-	return t.Identity == 'f'
 }
 
 // before comes before each run of an operation's statement. Rows that have gone in order to come again wait in polyreme_moving, because

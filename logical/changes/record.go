@@ -14,6 +14,7 @@
 //	Begin      the transaction's id, the time of its commit; the id of its origin or 0, and unless that is 0 its name and LSN
 //	Insert     the number of a Relation; its columns
 //	Update     the number of a Relation; whether old columns follow; these; the new ones
+//	u          an Update that leaves long values alone; after its new columns a BLOB has a 1 for each of these, which are NULL there
 //	Delete     the number of a Relation; whether old columns follow; these
 //	Truncate   whether it restarts sequences; how many Relations; their numbers
 //	Message    whether it is a part of a transaction; prefix; content
@@ -56,6 +57,8 @@ const (
 	Truncate Kind = 'T'
 	Message  Kind = 'M'
 	Commit   Kind = 'C'
+
+	sparseUpdate Kind = 'u' // Only the file has it.
 )
 
 // Transaction is what all records of one know of it.
@@ -85,6 +88,8 @@ type Record struct {
 
 	Relation *Relation     // of Insert, Update and Delete
 	Old, New []types.Value // nil where the record has none
+	// Unchanged is nil, or has a 1 for each long value that an Update leaves alone. New has such a value only if Old has it too.
+	Unchanged []byte
 
 	Relations []*Relation // of Truncate
 	Restarts  bool
@@ -98,7 +103,10 @@ type Record struct {
 func (r *Record) Append(b []byte) []byte {
 	number := func(n int64) { b = raftlog.AppendValue(b, types.IntValue(n)) }
 	flag := func(set bool) { b = raftlog.AppendValue(b, types.BoolValue(set)) }
-	switch b = append(b, byte(r.Kind)); r.Kind {
+	if b = append(b, byte(r.Kind)); r.Unchanged != nil {
+		b[len(b)-1] = byte(sparseUpdate)
+	}
+	switch r.Kind {
 	case Begin:
 		number(int64(r.Transaction.Xid))
 		number(r.Transaction.Time)
@@ -112,6 +120,9 @@ func (r *Record) Append(b []byte) []byte {
 			flag(r.Old != nil)
 		}
 		b = raftlog.AppendValues(raftlog.AppendValues(b, r.Old), r.New)
+		if r.Unchanged != nil {
+			b = raftlog.AppendValue(b, types.BlobValue(r.Unchanged))
+		}
 	case Truncate:
 		flag(r.Restarts)
 		number(int64(len(r.Relations)))
@@ -162,12 +173,16 @@ func Decode(b []byte, find func(number int64) (*Relation, error)) (r Record, res
 		if id := d.value().Int64(); id != 0 {
 			r.Transaction.Origin = Origin{uint32(id), string(d.value().Bytes), LSN(d.value().Int64())}
 		}
-	case Insert, Update, Delete:
+	case Insert, Update, Delete, sparseUpdate:
 		if r.Relation = d.relation(); r.Kind != Insert && d.value().Bool() {
 			r.Old = d.values(len(r.Relation.Columns))
 		}
 		if r.Kind != Delete {
 			r.New = d.values(len(r.Relation.Columns))
+		}
+		if r.Kind == sparseUpdate {
+			r.Kind, r.Unchanged = Update, d.value().Bytes
+			r.takeUnchanged()
 		}
 	case Truncate:
 		r.Restarts = d.value().Bool()

@@ -256,10 +256,12 @@ func (p *pgoutput) change(r *changes.Record, emit Emit) error {
 		if t.as.Identity == 'f' {
 			old = 'O'
 		}
-		b = p.appendRow(append(b, old), t, r.Old)
+		b = p.appendRow(append(b, old), t, r.Old, noColumn)
 	}
-	if kind != changes.Delete {
-		b = p.appendRow(append(b, 'N'), t, r.New)
+	if kind == changes.Insert {
+		b = p.appendRow(append(b, 'N'), t, r.New, noColumn)
+	} else if kind == changes.Update {
+		b = p.appendRow(append(b, 'N'), t, r.New, r.LeavesOut)
 	}
 	p.send(emit, r.LSN, b)
 	return nil
@@ -331,14 +333,19 @@ func (t *published) sameAs(other *published) bool {
 		})
 }
 
-func (p *pgoutput) appendRow(b []byte, t *published, row []types.Value) []byte {
+func noColumn(int) bool { return false }
+
+func (p *pgoutput) appendRow(b []byte, t *published, row []types.Value, unchanged func(column int) bool) []byte {
 	form := byte('t')
 	if p.binary {
 		form = 'b'
 	}
 	b = binary.BigEndian.AppendUint16(b, uint16(len(t.places)))
 	for _, place := range t.places {
-		if row[place].IsNull() {
+		if unchanged(place) {
+			b = append(b, 'u')
+			continue
+		} else if row[place].IsNull() {
 			b = append(b, 'n')
 			continue
 		}

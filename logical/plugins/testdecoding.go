@@ -99,22 +99,28 @@ func (p *testDecoding) appendChange(b []byte, r *changes.Record) []byte {
 	case r.Kind == changes.Delete && r.Old == nil:
 		return append(b, ": DELETE: (no-tuple-data)"...)
 	case r.Kind == changes.Delete:
-		return p.appendRow(append(b, ": DELETE:"...), r.Relation, r.Old, false)
+		return p.appendRow(append(b, ": DELETE:"...), r, false)
 	case r.Old == nil:
 		b = append(b, ": UPDATE:"...)
 	default:
-		b = append(p.appendRow(append(b, ": UPDATE: old-key:"...), r.Relation, r.Old, false), " new-tuple:"...)
+		b = append(p.appendRow(append(b, ": UPDATE: old-key:"...), r, false), " new-tuple:"...)
 	}
-	return p.appendRow(b, r.Relation, r.New, true)
+	return p.appendRow(b, r, true)
 }
 
-func (p *testDecoding) appendRow(b []byte, table *changes.Relation, row []types.Value, withNulls bool) []byte {
+func (p *testDecoding) appendRow(b []byte, r *changes.Record, isNew bool) []byte {
+	table, row := r.Relation, r.Old
+	if isNew {
+		row = r.New
+	}
 	w := p.writers.of(table, func() *columnWriter { return newColumnWriter(p.host, table, types.TextEncoder) })
 	for i, c := range table.Columns {
-		if row[i].IsNull() && !withNulls {
+		if row[i].IsNull() && !isNew {
 			continue
 		}
 		switch b = fmt.Appendf(b, " %s[%s]:", quote.Ident(c.Name), qualified(p.path, &c, c.TypeName)); {
+		case isNew && r.LeavesOut(i):
+			b = append(b, "unchanged-toast-datum"...)
 		case row[i].IsNull():
 			b = append(b, "null"...)
 		case isNumber(c.Declared):

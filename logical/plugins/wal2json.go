@@ -229,6 +229,13 @@ func appendJSONString(b []byte, s string) []byte {
 	return append(b, '"')
 }
 
+// sentIn returns a test for the columns of which a record has new values.
+func sentIn(r *changes.Record) func(*changes.Column) bool {
+	return func(c *changes.Column) bool {
+		return r.Unchanged == nil || !r.LeavesOut(slices.IndexFunc(r.Relation.Columns, func(other changes.Column) bool { return other.Num == c.Num }))
+	}
+}
+
 // columnsOf returns the numbers of the columns of a table that are wanted.
 func columnsOf(r *changes.Relation, wanted func(*changes.Column) bool) (columns []int) {
 	for i := range r.Columns {
@@ -239,7 +246,6 @@ func columnsOf(r *changes.Relation, wanted func(*changes.Column) bool) (columns 
 	return columns
 }
 
-func anyColumn(*changes.Column) bool   { return true }
 func isKey(c *changes.Column) bool     { return c.Key }
 func isPrimary(c *changes.Column) bool { return c.Primary }
 

@@ -92,7 +92,7 @@ func (p *wal2json) appendChange(r *changes.Record) {
 	table := r.Relation
 	o.text("kind", actionNames[r.Kind])
 	if p.names(o, table); r.New != nil {
-		p.lists(o, "column", table, columnsOf(table, anyColumn), r.New)
+		p.lists(o, "column", table, columnsOf(table, sentIn(r)), r.New)
 	}
 	if primary := columnsOf(table, isPrimary); p.keys && (table.Identity == 'd' || r.Kind != changes.Insert) && primary != nil {
 		inner := p.object(o.name("pk").b, 4)

@@ -43,7 +43,7 @@ func (p *wal2json) decodeRecord(r *changes.Record, emit Emit) {
 	default:
 		o, table := p.beginRecord(r, r.LSN), r.Relation
 		if p.names(o, table); r.New != nil {
-			p.columns(o, "columns", table, anyColumn, r.New)
+			p.columns(o, "columns", table, sentIn(r), r.New)
 		}
 		if r.Kind != changes.Insert {
 			p.columns(o, "identity", table, isKey, identity(r))

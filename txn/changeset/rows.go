@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"polyreme/logical/changes"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/settings"
@@ -113,17 +114,21 @@ func (w *writer) moves(c *tablewriter.Change) bool {
 }
 
 // sameShape tells whether two changes of old rows can be sets of one operation. That operation must not assign a foreign key its own value, for
-// apply would refuse a row that has long been an orphan.
+// apply would refuse a row that has long been an orphan. Nor must it carry a long value that stays.
 func (w *writer) sameShape(a, b *tablewriter.Change) bool {
 	if a.New == nil {
 		return true
 	}
 	for i, f := range w.Table.Fields {
-		if f.Refers && a.Differs[i] != b.Differs[i] {
+		if f.Refers && a.Differs[i] != b.Differs[i] || keepsLong(a, i) != keepsLong(b, i) {
 			return false
 		}
 	}
 	return a.ForUpdate == b.ForUpdate && w.moves(a) == w.moves(b)
+}
+
+func keepsLong(c *tablewriter.Change, field int) bool {
+	return !c.Differs[field] && len(c.New[field].Bytes) > changes.LongBytes
 }
 
 // replace deletes or updates rows of one shape.

@@ -81,6 +81,24 @@ SELECT pg_temp.output('publication_names', 'plugins_none');
 SELECT pg_temp.output('binary', 'true');
 SELECT * FROM pg_logical_slot_peek_changes('plugins_output', NULL, NULL, 'proto_version', '1', 'publication_names', 'plugins_root');
 
+-- A long value that an UPDATE leaves alone is not sent.
+CREATE TABLE docs (id int PRIMARY KEY, n int, body text);
+ALTER TABLE docs ALTER body SET STORAGE EXTERNAL;
+CREATE PUBLICATION plugins_docs FOR TABLE docs;
+INSERT INTO docs VALUES (1, 0, repeat('x', 3000)), (2, 0, 'short');
+SELECT slot_name FROM unnest('{plugins_json,plugins_output}'::name[]) n, pg_replication_slot_advance(n, pg_current_wal_lsn());
+SELECT slot_name FROM pg_create_logical_replication_slot('plugins_lines', 'test_decoding');
+UPDATE docs SET n = 1;
+ALTER TABLE docs REPLICA IDENTITY FULL;
+ALTER PUBLICATION plugins_docs SET TABLE docs WHERE (n > 1 AND body LIKE 'x%');
+UPDATE docs SET n = 2 WHERE id = 1;
+UPDATE docs SET n = 3 WHERE id = 1;
+SELECT regexp_replace(m, 'xx+', 'x…', 'g') FROM pg_temp.output('publication_names', 'plugins_docs') m;
+SELECT regexp_replace(m, 'xx+', 'x…', 'g') FROM pg_temp.json('format-version', '2', 'include-transaction', '0', 'include-types', '0') m;
+SELECT regexp_replace(data, 'xx+', 'x…', 'g') FROM pg_logical_slot_peek_changes('plugins_lines', NULL, NULL) WHERE data LIKE 'table%';
+SELECT pg_drop_replication_slot('plugins_lines');
+DROP PUBLICATION plugins_docs;
+
 SELECT pg_drop_replication_slot('plugins_json'), pg_drop_replication_slot('plugins_output');
 DROP PUBLICATION plugins_tables, plugins_root, plugins_some, plugins_other, plugins_inserts;
 SET client_min_messages = warning;
