@@ -18,6 +18,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/session/walsender"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/stream"
 )
 
 // The functions of logical decoding.
@@ -45,7 +46,7 @@ type filterQuery struct {
 const filtersMax = 1024
 
 // withPlugin runs f with the plugin of a slot.
-func (s *Session) withPlugin(ctx context.Context, slot *sqlfsm.Slot, options []plugins.Option, f func(plugins.Plugin) error) error {
+func (s *Session) withPlugin(ctx context.Context, slot *stream.Slot, options []plugins.Option, f func(plugins.Plugin) error) error {
 	h, leave, err := s.enterFunction(ctx, true)
 	if err != nil {
 		return err

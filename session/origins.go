@@ -11,7 +11,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/database"
-	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/stream"
 	"polyreme/txn"
 )
 
@@ -50,28 +50,28 @@ func (f *functions) callOrigins(name string, args []types.Value) (v types.Value,
 }
 
 // currentOrigins returns those of the database, with all that was acknowledged.
-func (s *Session) currentOrigins(ctx context.Context) ([]sqlfsm.ReplicationOrigin, error) {
+func (s *Session) currentOrigins(ctx context.Context) ([]stream.Origin, error) {
 	if _, err := s.db.Current(ctx); err != nil {
 		return nil, txn.Failure(ctx, err)
 	}
 	return s.db.Store.Origins(ctx)
 }
 
-func (s *Session) findOrigin(ctx context.Context, name string) (*sqlfsm.ReplicationOrigin, error) {
+func (s *Session) findOrigin(ctx context.Context, name string) (*stream.Origin, error) {
 	all, err := s.currentOrigins(ctx)
 	if err != nil {
 		return nil, err
-	} else if at := slices.IndexFunc(all, func(o sqlfsm.ReplicationOrigin) bool { return o.Name == name }); at >= 0 {
+	} else if at := slices.IndexFunc(all, func(o stream.Origin) bool { return o.Name == name }); at >= 0 {
 		return &all[at], nil
 	}
-	return nil, sqlfsm.ErrNoOrigin(name)
+	return nil, stream.ErrNoOrigin(name)
 }
 
 // originLock keeps an origin to one session. No slot has a name with a space.
 func originLock(name string) raftlog.AdvisoryLock { return database.SlotLock("origin " + name) }
 
 // holdOrigin takes the lock of an origin.
-func (s *Session) holdOrigin(ctx context.Context, name string) (*sqlfsm.ReplicationOrigin, error) {
+func (s *Session) holdOrigin(ctx context.Context, name string) (*stream.Origin, error) {
 	o, err := s.findOrigin(ctx, name)
 	if err != nil {
 		return nil, err

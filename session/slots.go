@@ -16,7 +16,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/database"
-	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/stream"
 	"polyreme/txn"
 )
 
@@ -105,7 +105,7 @@ func errSlotActive(name string, pid int64) error {
 }
 
 // useSlot is holdSlot for a slot that is to be read.
-func (s *Session) useSlot(ctx context.Context, name string) (slot *sqlfsm.Slot, release func(), err error) {
+func (s *Session) useSlot(ctx context.Context, name string) (slot *stream.Slot, release func(), err error) {
 	if err := s.mayReplicate(ctx); err != nil {
 		return nil, nil, err
 	}
@@ -116,11 +116,11 @@ func (s *Session) useSlot(ctx context.Context, name string) (slot *sqlfsm.Slot, 
 	case failure != nil:
 		err = failure
 	case found == nil:
-		err = sqlfsm.ErrNoSlot(name)
+		err = stream.ErrNoSlot(name)
 	case found.Database.OID != s.datid:
 		err = pgerr.New(pgerr.ObjectNotInPrerequisiteState, "replication slot \"%s\" was not created in this database", name)
 	case found.Lost:
-		err = sqlfsm.ErrSlotLost(name)
+		err = stream.ErrSlotLost(name)
 	default:
 		return &found.Slot, release, nil
 	}
@@ -139,7 +139,7 @@ func (s *Session) createSlot(ctx context.Context, name, plugin string, temporary
 	if rival, err := s.findSlot(ctx, name); err != nil {
 		return 0, err
 	} else if rival != nil {
-		return 0, sqlfsm.ErrSlotExists(name)
+		return 0, stream.ErrSlotExists(name)
 	}
 	if err := s.manager.NoteReplication(ctx, s.datid); err != nil {
 		return 0, txn.Failure(ctx, err)
@@ -177,7 +177,7 @@ func (s *Session) dropSlot(ctx context.Context, name string, wait bool) error {
 	case err != nil:
 		return err
 	case slot == nil:
-		return sqlfsm.ErrNoSlot(name)
+		return stream.ErrNoSlot(name)
 	case slot.Database.OID == s.datid:
 		release, err := s.holdSlot(ctx, name, wait)
 		if err != nil {

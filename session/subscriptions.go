@@ -14,7 +14,7 @@ import (
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
-	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/stream"
 	"polyreme/txn"
 )
 
@@ -88,7 +88,7 @@ func (c *subscribing) check(ctx context.Context) error {
 		return info.Check()
 	case ast.SubscriptionSkip:
 		all, err := c.currentOrigins(ctx)
-		at := slices.IndexFunc(all, func(o sqlfsm.ReplicationOrigin) bool { return o.ID == c.errand.Subscription.OID })
+		at := slices.IndexFunc(all, func(o stream.Origin) bool { return o.ID == c.errand.Subscription.OID })
 		if skip := changes.LSN(def.Skip); at >= 0 && skip != 0 && skip < all[at].Remote {
 			return pgerr.New(pgerr.InvalidParameterValue, "skip WAL location (LSN %s) must be greater than origin LSN %s", skip, all[at].Remote)
 		}

@@ -11,6 +11,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/stream"
 	"polyreme/sqlfsm/xacts"
 )
 
@@ -27,7 +28,7 @@ type applier struct {
 	prepared  twoPhase
 	written   written
 	xacts     xacts.Writer
-	capture   capture
+	capture   stream.Writer
 	deferred  bool // some foreign key is DEFERRABLE INITIALLY DEFERRED, or was
 	executor  executor
 	decoder   raftlog.Decoder
@@ -100,7 +101,7 @@ func openApplier(s *Store) (*applier, error) {
 func newApplier(s *Store, writer *connection) *applier {
 	a := &applier{store: s, writer: writer, undoing: undoing{broken: make(map[place]raftlog.Result)}}
 	a.decoder.Known, a.prepared.applier = s.config.Knows, a
-	a.capture.applier, a.executor.capture = a, &a.capture
+	a.executor.capture = &a.capture
 	a.advisory.database = cmp.Or(s.config.Database, firstDatabaseOID)
 	a.sequences = newSequences(writer.conn)
 	a.sequences.flushed = map[uint32]int64{}
@@ -132,7 +133,7 @@ func (a *applier) load() (err error) {
 	if a.ledger, err = loadLedger(conn); err != nil {
 		return err
 	}
-	if err := errors.Join(a.advisory.load(conn), a.prepared.load(), a.written.load(conn), a.xacts.Load(conn), a.capture.load()); err != nil {
+	if err := errors.Join(a.advisory.load(conn), a.prepared.load(), a.written.load(conn), a.xacts.Load(conn), a.capture.Load(conn, a.writer.env, &a.xacts)); err != nil {
 		return err
 	}
 	if a.deferred, err = conn.DeclaresDeferred(); err != nil {
@@ -158,7 +159,7 @@ func (a *applier) readSchema(follows bool) error {
 	}
 	a.sequences.forget()
 	a.executor.trees.ForgetSchema()
-	a.capture.tables = nil
+	a.capture.ForgetTables()
 	if follows {
 		a.store.recent.noteSchema(altered, max(a.applied.index, a.where.index))
 	}
@@ -286,6 +287,7 @@ func (a *applier) command(index raftlog.Index, data []byte) ([]raftlog.Result, e
 	}
 	a.applied.clock = max(a.applied.clock, a.batch.Clock)
 	a.ledger.begin(index)
+	a.capture.At(index, a.applied.clock)
 	results := make([]raftlog.Result, len(a.batch.Entries))
 	for i, encoded := range a.batch.Entries {
 		if raftlog.AddressOf(encoded).Database != a.store.config.Database {
@@ -297,14 +299,14 @@ func (a *applier) command(index raftlog.Index, data []byte) ([]raftlog.Result, e
 			return nil, fmt.Errorf("proposal %d: %w", i, err)
 		}
 		results[i], a.deciding = result, false
-		if err := a.capture.settle(); err != nil {
+		if err := a.capture.Settle(); err != nil {
 			return nil, err
 		}
 		if len(encoded) > entryKeptBytesMax {
 			a.entry = raftlog.Entry{}
 		}
 	}
-	if err := errors.Join(a.sequences.flush(), a.capture.flush(), a.xacts.Flush(), a.written.flush(a.writer.conn, index)); err != nil {
+	if err := errors.Join(a.sequences.flush(), a.capture.Flush(), a.xacts.Flush(), a.written.flush(a.writer.conn, index)); err != nil {
 		return nil, err
 	}
 	return results, a.ledger.flush(a.writer.conn)
@@ -375,7 +377,7 @@ func (a *applier) expireSessions(e *raftlog.Entry) (raftlog.Result, error) {
 		if err := a.ledger.expire(a.writer.conn, params[0].Int64()); err != nil {
 			return raftlog.Result{}, err
 		}
-		if err := errors.Join(a.xacts.Forget(a.applied.clock), a.written.forgetDropped(a.writer.conn), a.capture.retireDropped()); err != nil {
+		if err := errors.Join(a.xacts.Forget(a.applied.clock), a.written.forgetDropped(a.writer.conn), a.capture.RetireDropped()); err != nil {
 			return raftlog.Result{}, err
 		}
 	}
@@ -414,7 +416,7 @@ func (a *applier) execute(e *raftlog.Entry, control raftlog.OpKind) (raftlog.Res
 		a.store.reclaimer.ask(textsOf(e.Operations[0].Params))
 		return raftlog.Result{Status: raftlog.Applied}, nil
 	case raftlog.OpSlot:
-		return a.capture.slot(e)
+		return a.slot(e)
 	case raftlog.OpLoad:
 		return a.loadBytes(e)
 	case raftlog.OpRaiseVersion:

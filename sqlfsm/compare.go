@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -181,7 +182,7 @@ func (s *Store) sinceDigest(table string) (written, unknown bool) {
 		return false, true
 	}
 	table, _, _ = strings.Cut(table, indexSeparator)
-	relation, _ := userTable(table) // 0 stands for all tables of the catalog
+	relation, _ := catalog.TableOID(table) // 0 stands for all tables of the catalog
 	return s.Written(relation) > began, false
 }
 

@@ -64,9 +64,7 @@ func (x *executor) other(op *raftlog.Operation) error {
 	case raftlog.OpUnfilled:
 		return x.trees.SetUnfilled(op.Params)
 	case raftlog.OpMessage:
-		return x.capture.message(op)
-	case raftlog.OpOrigin:
-		return x.capture.origin(op)
+		return x.capture.Message(op)
 	case raftlog.OpEstimate:
 		return x.conn.Estimate(textsOf(op.Params))
 	}
@@ -93,11 +91,11 @@ func (x *executor) fillColumn(op *raftlog.Operation) error {
 // foreign keys are violated it does the work itself, so that SQLite's count of these stays right.
 func (x *executor) clearTables(op *raftlog.Operation, result *raftlog.StatementResult) error {
 	if op.Kind == raftlog.OpClearTables {
-		if err := x.capture.truncate(op); err != nil {
+		if err := x.capture.Truncate(op); err != nil {
 			return err
 		}
 	}
-	defer x.capture.suspend()()
+	defer x.capture.Suspend()()
 	tables := textsOf(op.Params)
 	if err := x.renumber(tables, op.Kind == raftlog.OpVacateTables); err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/stream"
 	"polyreme/sqlfsm/xacts"
 )
 
@@ -30,7 +31,7 @@ func Detach(path string, key *atrest.Key, meta raft.SnapshotMeta, now int64) err
 			conn.Exec(`DELETE FROM polyreme_session; DELETE FROM polyreme_outcome; DELETE FROM polyreme_stage;
 				DELETE FROM polyreme_advisory WHERE node <> ''`),
 			xacts.Leap(conn, now),
-			conn.Exec(forgetStreamSQL), disableSubscriptions(conn), setPlace(conn, meta), endOldWork(conn))
+			conn.Exec(stream.ForgetSQL), stream.DisableSubscriptions(conn), setPlace(conn, meta), endOldWork(conn))
 		if err != nil {
 			return errors.Join(err, conn.Rollback())
 		}

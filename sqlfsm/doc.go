@@ -55,7 +55,7 @@
 //	polyreme_xact…             transaction ids (package xacts)
 //	polyreme_prepared          prepared transactions; made with the first
 //	polyreme_prepared_locks    their locks of tables, rows and keys
-//	polyreme_slot              replication slots; made with the first, as are the tables of the change stream (slots.go)
+//	polyreme_slot              replication slots; made with the first, as are the tables of the change stream (package stream)
 //	polyreme_skipped           entries that an operator took out of the log
 //
 // # Errors of constraints

@@ -156,10 +156,10 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 		x.footprint.watch(x.conn, stmt, op)
 		defer x.footprint.end(x.conn, stmt)
 	}
-	captures := x.capture.wants(op) && !stmt.ReadOnly()
+	captures := x.capture.Wants(op) && !stmt.ReadOnly()
 	if captures {
 		defer x.conn.SetChangeHook(nil)
-		if err := x.capture.watch(stmt, op); err != nil {
+		if err := x.capture.Watch(stmt, op); err != nil {
 			return err
 		}
 	}
@@ -184,7 +184,7 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 			return l.refusal
 		}
 		if captures {
-			if err := x.capture.before(op); err != nil {
+			if err := x.capture.Before(op); err != nil {
 				return err
 			}
 		}
@@ -205,7 +205,7 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 			stmt.Reset()
 		}
 		if captures {
-			if err := x.capture.after(); err != nil {
+			if err := x.capture.After(); err != nil {
 				return err
 			}
 		}

@@ -1,6 +1,7 @@
 package sqlfsm
 
 import (
+	"polyreme/pgsql/catalog"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
@@ -44,7 +45,7 @@ func (f *footprint) row(c *sqlite.Change) {
 	case sqlite.Delete:
 		action = raftlog.Delete
 	}
-	if oid, ok := userTable(string(c.Table)); ok {
+	if oid, ok := catalog.TableOID(string(c.Table)); ok {
 		f.list(oid, action, c.OldRowID, c.NewRowID)
 	}
 }
@@ -72,7 +73,7 @@ func (f *footprint) end(conn *sqlite.Conn, stmt *sqlite.Stmt) {
 		return
 	}
 	for _, a := range stmt.Accesses() {
-		if oid, ok := userTable(a.Table); ok && a.Write {
+		if oid, ok := catalog.TableOID(a.Table); ok && a.Write {
 			f.unlisted |= raftlog.TableMark(oid)
 		}
 	}

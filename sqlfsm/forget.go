@@ -3,6 +3,7 @@ package sqlfsm
 import (
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
@@ -23,7 +24,7 @@ type kept struct {
 // readsState tells whether a statement is one of the loads, or only reads tables of the system, as those do that read the catalog later.
 func (k kept) readsState(s *sqlite.Stmt) bool {
 	doesMore := func(a sqlite.Access) bool {
-		_, ofUser := userTable(a.Table)
+		_, ofUser := catalog.TableOID(a.Table)
 		return ofUser || a.Write || a.Function != ""
 	}
 	return slices.Contains(k.loads, s.SQL()) || len(s.Accesses()) > 0 && !slices.ContainsFunc(s.Accesses(), doesMore)

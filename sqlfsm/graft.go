@@ -200,7 +200,7 @@ func (r *reclaimer) takeGraft(b Build) *graft {
 // switchTo applies a patch by its graft, if there is one that fits.
 func (a *applier) switchTo(b Build) (switched bool, err error) {
 	g := a.store.reclaimer.takeGraft(b)
-	if g == nil || g.ready == nil || g.spoiled || a.capture.on {
+	if g == nil || g.ready == nil || g.spoiled || a.capture.Wants(&raftlog.Operation{}) {
 		return false, nil
 	}
 	if builds, err := tracking(a.writer.conn, g.Tables...); err != nil || !slices.Equal(builds, g.builds) {

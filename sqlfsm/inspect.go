@@ -3,6 +3,7 @@ package sqlfsm
 import (
 	"strconv"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -52,7 +53,7 @@ func (r *Reader) LastRowID(table string) (int64, error) {
 	if !trees.Has(tree) {
 		return 0, nil
 	}
-	oid, _ := userTable(table)
+	oid, _ := catalog.TableOID(table)
 	last, err := treewriter.LastRowID(trees, oid, tree)
 	return last, r.Err(err)
 }

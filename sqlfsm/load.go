@@ -9,6 +9,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/stream"
 )
 
 // A database can come into a cluster as the bytes of its file, in entries of the first database (OpLoad). Meanwhile it is among
@@ -43,6 +44,6 @@ func Uproot(path string, key *atrest.Key) error {
 		if written {
 			err = conn.Exec("UPDATE polyreme_written SET idx = 0")
 		}
-		return errors.Join(err, forgetOrigins(conn), conn.Exec(forgetClientsSQL+"; UPDATE polyreme_applied SET idx = 0, term = 0; UPDATE polyreme_shared SET generation = 0"))
+		return errors.Join(err, stream.ForgetOrigins(conn), conn.Exec(forgetClientsSQL+"; UPDATE polyreme_applied SET idx = 0, term = 0; UPDATE polyreme_shared SET generation = 0"))
 	})
 }

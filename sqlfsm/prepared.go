@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -47,7 +48,7 @@ type Prepared struct {
 // Written returns the tables whose rows it changes.
 func (p *Prepared) Written() (tables []uint32) {
 	for i := range p.changes.Operations {
-		if table, ok := userTable(p.changes.Operations[i].Table); ok && !slices.Contains(tables, table) {
+		if table, ok := catalog.TableOID(p.changes.Operations[i].Table); ok && !slices.Contains(tables, table) {
 			tables = append(tables, table)
 		}
 	}
@@ -184,7 +185,7 @@ func (t *twoPhase) holds(p *Prepared, after ...*raftlog.Entry) (bool, error) {
 // try runs entries until one fails, and undoes them.
 func (t *twoPhase) try(entries ...*raftlog.Entry) (result raftlog.Result, err error) {
 	const savepoint = "prepared"
-	defer t.capture.suspend()()
+	defer t.capture.Suspend()()
 	t.trying = true
 	defer func() { t.trying = false }()
 	if g := t.store.reclaimer.graft.Load(); g != nil {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
@@ -71,7 +72,7 @@ func (r *recentChanges) note(a sqlite.Access, rows int64, index raftlog.Index) {
 	if a.Table == "pg_statistic" && !a.Changes {
 		r.analyzed = index
 	}
-	if relation, ok := userTable(a.Table); ok {
+	if relation, ok := catalog.TableOID(a.Table); ok {
 		r.last[relation] = index
 		r.churn[relation] += rows
 	} else if strings.HasPrefix(a.Table, "pg_") {

@@ -1,17 +1,16 @@
 package sqlfsm
 
 import (
-	"strconv"
-
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/stream"
 )
 
 // rowWatch is what is kept of the rows that operations change.
 type rowWatch struct {
-	watched   uint64     // how many rows have changed under the hook
-	footprint *footprint // where the log is applied, else nil
-	capture   *capture   // the same
-	log       *rowLog    // while a prepared transaction is rehearsed, else nil
+	watched   uint64         // how many rows have changed under the hook
+	footprint *footprint     // where the log is applied, else nil
+	capture   *stream.Writer // the same
+	log       *rowLog        // while a prepared transaction is rehearsed, else nil
 	// lowest has the first row that the transaction has inserted, of each table that numbers its rows. It is
 	// kept where numbers is set, which it is with log but while rows only move.
 	lowest  map[string]int64
@@ -44,18 +43,6 @@ func (x *executor) rowChange(c *sqlite.Change) {
 	if x.numbers && c.Op == sqlite.Insert {
 		x.noteInsert(c)
 	}
-}
-
-// TableOID is userTable for others.
-func TableOID(name string) (uint32, bool) { return userTable(name) }
-
-// userTable returns the OID in the physical name of a user's table: t16384.
-func userTable(name string) (uint32, bool) {
-	if len(name) < 2 || name[0] != 't' {
-		return 0, false
-	}
-	oid, err := strconv.ParseUint(name[1:], 10, 32)
-	return uint32(oid), err == nil
 }
 
 // RowID names a row of a user's table.

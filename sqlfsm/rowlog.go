@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
@@ -109,7 +110,7 @@ func (l *rowLog) table(c *sqlite.Change) *tableChanges {
 			return t
 		}
 	}
-	relation, ok := userTable(string(c.Table))
+	relation, ok := catalog.TableOID(string(c.Table))
 	if !ok {
 		return nil
 	}

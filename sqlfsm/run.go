@@ -26,7 +26,7 @@ func (a *applier) run(e *raftlog.Entry) (raftlog.Result, error) {
 	a.executor.begin(e.Moment)
 	a.sequences.begin()
 	a.notifications.begin()
-	a.capture.begin(e)
+	a.capture.Begin(e)
 	a.remember(e)
 	conn.LimitWork(share(e, a.format))
 	defer conn.LimitWork(0)
@@ -53,7 +53,7 @@ func (a *applier) run(e *raftlog.Entry) (raftlog.Result, error) {
 	} else if a.owner != "" {
 		a.released = append(a.released, Released{Owner: a.owner, Index: a.where.index})
 	}
-	if err := errors.Join(a.capture.end(result.Status == raftlog.Applied), a.executor.checkAgain()); err != nil {
+	if err := errors.Join(a.capture.End(result.Status == raftlog.Applied), a.executor.checkAgain()); err != nil {
 		return result, err
 	}
 	if guarded {
@@ -139,7 +139,7 @@ func (a *applier) operations(e *raftlog.Entry, writesSequences bool) (raftlog.Re
 			if err := a.store.config.LoadSchema(a.writer.conn, a.writer.env, true); err != nil {
 				return raftlog.Result{}, err
 			}
-			a.capture.tables = nil
+			a.capture.ForgetTables()
 		}
 		a.sequences.mark()
 		x.next(op)
@@ -220,6 +220,8 @@ func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, erro
 			return false, nil
 		}
 		return true, err
+	case raftlog.OpOrigin:
+		return true, a.origin(op)
 	case raftlog.OpDraw:
 		return true, a.draw(op)
 	case raftlog.OpSetValue:
@@ -296,7 +298,7 @@ func (a *applier) failure(e *raftlog.Entry, op *raftlog.Operation, err error) (r
 // same values of sequences. A deferred constraint fails because of the entry as
 // a whole, which is undone first and then run again.
 func (a *applier) explain(e *raftlog.Entry, op *raftlog.Operation, err error) (*pgerr.Error, error) {
-	defer a.capture.suspend()()
+	defer a.capture.Suspend()()
 	operations := []raftlog.Operation{*op}
 	whole := errors.Is(err, errDeferred)
 	if whole {

@@ -12,6 +12,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/stream"
 )
 
 // What all databases share
@@ -147,9 +148,9 @@ func (s *Store) CopyTo(dir string, database uint32) error {
 		return err
 	}
 	return rewrite(path, s.config.Key, func(conn *sqlite.Conn) error {
-		return errors.Join(conn.Run(setOwnSQL, types.IntValue(int64(database))), conn.Exec(forgetClientsSQL), forgetOrigins(conn))
+		return errors.Join(conn.Run(setOwnSQL, types.IntValue(int64(database))), conn.Exec(forgetClientsSQL), stream.ForgetOrigins(conn))
 	})
 }
 
 const forgetClientsSQL = `DELETE FROM polyreme_session; DELETE FROM polyreme_outcome; DELETE FROM polyreme_stage; DELETE FROM polyreme_advisory;
-	DROP TABLE IF EXISTS polyreme_prepared; DROP TABLE IF EXISTS polyreme_prepared_locks; ` + forgetStreamSQL
+	DROP TABLE IF EXISTS polyreme_prepared; DROP TABLE IF EXISTS polyreme_prepared_locks; ` + stream.ForgetSQL

@@ -15,6 +15,7 @@ import (
 	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/stream"
 )
 
 // FileName is the name of the database file in the data directory.
@@ -183,7 +184,7 @@ type Store struct {
 
 	fileState
 	drawn     drawnValues
-	stream    atomic.Pointer[streamState]
+	stream    atomic.Pointer[stream.Status]
 	groups    atomic.Uint64
 	proposals atomic.Uint64
 
@@ -266,7 +267,7 @@ func (s *Store) publish(a *applier) {
 	s.inForce.Store(uint32(a.applied.version))
 	s.runningXacts.Store(a.xacts.AnyRunning())
 	s.drawn.publish(a.sequences)
-	a.capture.publish()
+	s.publishStream(a.capture.Status())
 	s.progress.Advance(a.applied.index)
 }
 

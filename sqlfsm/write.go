@@ -5,8 +5,10 @@ import (
 	"errors"
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/stream"
 	"polyreme/sqlfsm/treewriter"
 )
 
@@ -19,7 +21,7 @@ type writeWatch struct {
 	x  *executor
 	op *raftlog.Operation
 	// captured is the table of op if its rows give records of the change stream.
-	captured *capturedTable
+	captured *stream.Table
 	// lists tells that the footprint gets the single rows.
 	lists bool
 }
@@ -29,8 +31,8 @@ func (x *executor) write(op *raftlog.Operation) (err error) {
 	x.watch = writeWatch{x: x, op: op}
 	if c := op.Change; c.Tree == "" {
 		x.watch.lists = x.footprint != nil && x.footprint.beginWrite(op)
-		if x.capture.wants(op) {
-			if x.watch.captured, err = x.capture.table(op.Table); err != nil {
+		if x.capture.Wants(op) {
+			if x.watch.captured, err = x.capture.Table(op.Table); err != nil {
 				return err
 			}
 		}
@@ -47,7 +49,7 @@ func (w *writeWatch) Row(row *treewriter.Change) error {
 	if w.captured == nil {
 		return nil
 	}
-	return w.x.capture.addRow(w.captured, row)
+	return w.x.capture.AddRow(w.captured, row)
 }
 
 // Wrote implements treewriter.Observer.
@@ -89,7 +91,7 @@ func (x *executor) expect(op *raftlog.Operation) error {
 // renumber comes before some tables lose all rows. With replaced their rows come back under the same rowids.
 func (x *executor) renumber(tables []string, replaced bool) (err error) {
 	for i := 0; x.marksRowIDs && err == nil && i < len(tables); i++ {
-		switch oid, ofUser := userTable(tables[i]); {
+		switch oid, ofUser := catalog.TableOID(tables[i]); {
 		case !ofUser:
 		case replaced:
 			err = x.trees.KeepNumbers(oid, tables[i])

@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
-	"polyreme/sqlfsm"
 	"polyreme/txn/writebuffer"
 )
 
@@ -36,7 +35,7 @@ func (d *descriptors) index(cat *catalog.Catalog, tree *storage.Tree) (ix *descr
 		return ix, nil
 	}
 	table := cat.Relation(catalog.PgCatalogOID, tree.Table)
-	if oid, ok := sqlfsm.TableOID(tree.Table); ok {
+	if oid, ok := catalog.TableOID(tree.Table); ok {
 		table = cat.RelationByOID(oid)
 	}
 	for i := 0; table != nil && i < len(table.Indexes); i++ {
@@ -79,13 +78,13 @@ func (k *indexKeys) Keys(tree *storage.Tree) (writebuffer.Keys, error) {
 
 // Outdated implements writebuffer.Schema.
 func (k *indexKeys) Outdated(tree *storage.Tree) bool {
-	table, _ := sqlfsm.TableOID(tree.Table)
+	table, _ := catalog.TableOID(tree.Table)
 	return k.tx.oneSnapshot() && k.state == k.tx.state && k.tx.node.Store.Changed([]uint32{table}, k.state.Index)
 }
 
 // Version implements writebuffer.Schema.
 func (k *indexKeys) Version(tree *storage.Tree) uint64 {
-	if table, ok := sqlfsm.TableOID(cmp.Or(tree.Table, tree.Name)); ok {
+	if table, ok := catalog.TableOID(cmp.Or(tree.Table, tree.Name)); ok {
 		return uint64(min(k.state.Index, k.tx.node.Store.Written(table)))
 	}
 	return uint64(k.state.Index)

@@ -35,7 +35,7 @@ var order = strings.Fields(`
 	pgsql/catalog pgsql/exec/expr pgsql/exec/rowstore pgsql/exec pgsql/descriptor
 
 	logical/changes logical/plugins logical/publisher
-	sqlfsm/treewriter sqlfsm/xacts sqlfsm sqlfsm/databases locks archive/store archive
+	sqlfsm/treewriter sqlfsm/xacts sqlfsm/stream sqlfsm sqlfsm/databases locks archive/store archive
 
 	pgsql/plan/distribution pgsql/plan/tree pgsql/plan/typeconv pgsql/plan/lookup
 	pgsql/plan/deparse pgsql/plan/analyze pgsql/plan/ddl pgsql/plan/admin

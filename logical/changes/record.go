@@ -1,5 +1,5 @@
 // Package changes is the format of a database's change stream: what committed transactions have done to rows, in the order of their commits.
-// The state machine writes it into the database's own file while the database has a replication slot (sqlfsm/capture.go), so it is the same on
+// The state machine writes it into the database's own file while the database has a replication slot (sqlfsm/stream), so it is the same on
 // every node and survives all that the data survive. Package plugins turns it into what consumers read.
 //
 // # Places

@@ -438,3 +438,12 @@ func GonePhysical(table uint32) string { return "gone_" + TablePhysical(table) }
 
 // GoneRowID is the rowid that queries give for each of them.
 const GoneRowID = -1<<63 + 1
+
+// TableOID is the inverse of TablePhysical. It tells whether a name is that of a table.
+func TableOID(name string) (uint32, bool) {
+	if len(name) < 2 || name[0] != 't' {
+		return 0, false
+	}
+	oid, err := strconv.ParseUint(name[1:], 10, 32)
+	return uint32(oid), err == nil
+}

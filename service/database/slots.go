@@ -13,9 +13,10 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/stream"
 )
 
-// Replication slots are in the file of their database (sqlfsm/slots.go). The session that uses one holds an advisory lock for it, which no
+// Replication slots are in the file of their database (sqlfsm/stream/slots.go). The session that uses one holds an advisory lock for it, which no
 // client can ask for. So a slot has one consumer in the whole cluster, and is free again when that one's node dies.
 
 // SlotLock is the lock of a slot. Those of temporary schemas have the keys above 0.
@@ -137,7 +138,7 @@ func (r *Registry) EachReplicating(ctx context.Context, take func(*catalog.Datab
 
 // SlotState is a slot as an operator sees it.
 type SlotState struct {
-	sqlfsm.Slot
+	stream.Slot
 	Database *catalog.Database
 	User     int64 // the PID of the session that uses it, or 0
 	Kept     int64 // bytes

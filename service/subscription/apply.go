@@ -11,7 +11,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/database"
-	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/stream"
 )
 
 // attempt is a worker from one connection to the publisher until its failure.
@@ -23,9 +23,9 @@ type attempt struct {
 	session Session
 	stream  *publisher.Stream
 
-	origin  sqlfsm.ReplicationOrigin // as the last commit has left it
-	catalog *catalog.Catalog         // when the last transaction began
-	tables  map[uint32]*table        // that the publisher has defined, by its OIDs
+	origin  stream.Origin     // as the last commit has left it
+	catalog *catalog.Catalog  // when the last transaction began
+	tables  map[uint32]*table // that the publisher has defined, by its OIDs
 	firstCopy
 
 	// Of the publisher's last transaction:

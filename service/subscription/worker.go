@@ -17,7 +17,7 @@ import (
 	"polyreme/pgsql/parse/quote"
 	"polyreme/pgwire/pgerr"
 	"polyreme/service/database"
-	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/stream"
 )
 
 // worker runs one definition of a subscription. After a failure it connects anew, and goes on where the origin stands.
@@ -125,7 +125,7 @@ func (w *worker) begin(ctx context.Context, db *database.Database) (*attempt, er
 	}
 	origins, err := db.Store.Origins(ctx)
 	x := cat.Entity(w.subscription.OID)
-	at := slices.IndexFunc(origins, func(o sqlfsm.ReplicationOrigin) bool { return o.ID == w.subscription.OID })
+	at := slices.IndexFunc(origins, func(o stream.Origin) bool { return o.ID == w.subscription.OID })
 	switch {
 	case err != nil:
 		return nil, err

@@ -12,6 +12,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/stream"
 )
 
 // Source is the slot that a Sender reads, in its database.
@@ -69,7 +70,7 @@ func (s *Sender) Progress() Progress {
 }
 
 // Run streams until the consumer ends the stream or goes away.
-func (s *Sender) Run(ctx context.Context, slot *sqlfsm.Slot, r *pgwire.Reply) error {
+func (s *Sender) Run(ctx context.Context, slot *stream.Slot, r *pgwire.Reply) error {
 	s.mu.Lock()
 	s.progress, s.wake = Progress{Slot: slot.Name, Replied: time.Now()}, func() {}
 	s.mu.Unlock()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
@@ -139,7 +140,7 @@ func (w *packer) statement(st *Statement, operations []raftlog.Operation, rows *
 	w.switchKeys(false)
 	w.switchSettings(st.Settings, st.Plan.Effects.Has(effect.AsksSettings))
 	for _, op := range operations {
-		if table, builds := sqlfsm.TableOID(op.Builds); builds && !rows.wanted(table) {
+		if table, builds := catalog.TableOID(op.Builds); builds && !rows.wanted(table) {
 			op.Builds = "" // The table is empty then.
 		}
 		if op.Kind != raftlog.OpChangeRow {

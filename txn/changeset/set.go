@@ -7,7 +7,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/stream"
 	"polyreme/txn/plans"
 	"polyreme/txn/writebuffer"
 )
@@ -196,7 +196,7 @@ func (s *Set) Notify(channel, payload string) (bytes int64) {
 // Emit adds a message for logical decoding, at this place among the rows.
 func (s *Set) Emit(prefix string, content []byte) error {
 	s.messages++
-	return s.note(new(sqlfsm.Message(prefix, content)))
+	return s.note(new(stream.Message(prefix, content)))
 }
 
 // Emits tells whether there is such a message.

@@ -122,7 +122,7 @@ func (s *Set) Weights() map[uint32]Weight {
 	}
 	for _, st := range s.Statements {
 		for _, op := range st.Plan.Ops {
-			if table, ok := sqlfsm.TableOID(op.Builds); ok && st.builtAhead(op.SQL) == nil {
+			if table, ok := catalog.TableOID(op.Builds); ok && st.builtAhead(op.SQL) == nil {
 				all[table] = all[table].plus(Weight{Builds: true})
 			}
 		}

@@ -1,4 +1,4 @@
-package sqlfsm
+package stream
 
 import (
 	"cmp"
@@ -6,10 +6,12 @@ import (
 	"slices"
 
 	"polyreme/logical/changes"
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/xacts"
 )
 
 // Replication slots
@@ -22,7 +24,7 @@ import (
 //	                  last Commit or 0, and bytes are those of all records up to its end, which is what an LSN has more than an index;
 //	                  xact is the next id that the applier gives (package xacts)
 //	polyreme_decoded  definitions of tables (changes.Relation); until is the LSN from which on no record names one, or 0
-//	polyreme_moving   old columns within one entry (capture.before)
+//	polyreme_moving   old columns within one entry (Writer.Before)
 const streamTables = `
 CREATE TABLE polyreme_slot(name TEXT PRIMARY KEY, plugin TEXT NOT NULL, temporary INTEGER NOT NULL, confirmed INTEGER NOT NULL, lost INTEGER NOT NULL) STRICT;
 CREATE TABLE polyreme_stream(bytes INTEGER NOT NULL, xact INTEGER NOT NULL) STRICT;
@@ -36,8 +38,8 @@ INSERT INTO polyreme_stream VALUES (0, 0)`
 // streamBytesSQL gives the bytes of all records so far.
 const streamBytesSQL = "SELECT ifnull((SELECT bytes FROM polyreme_change ORDER BY lsn DESC LIMIT 1), (SELECT bytes FROM polyreme_stream))"
 
-// forgetStreamSQL is for the copy of a database, which no consumer knows.
-const forgetStreamSQL = `DROP TABLE IF EXISTS polyreme_slot; DROP TABLE IF EXISTS polyreme_stream; DROP TABLE IF EXISTS polyreme_change;
+// ForgetSQL is for the copy of a database, which no consumer knows.
+const ForgetSQL = `DROP TABLE IF EXISTS polyreme_slot; DROP TABLE IF EXISTS polyreme_stream; DROP TABLE IF EXISTS polyreme_change;
 	DROP TABLE IF EXISTS polyreme_decoded; DROP TABLE IF EXISTS polyreme_moving`
 
 const (
@@ -56,20 +58,20 @@ type Slot struct {
 	Lost         bool        // it has kept too much, and needs nothing any more
 }
 
-// streamState is what the applier knows of the stream.
-type streamState struct {
+// state is what the applier knows of the stream.
+type state struct {
 	exists bool   // the file has its tables
 	slots  []Slot // by name; replaced, never changed
 	offset int64
 	excess bool // it may have chunks that no slot needs
 }
 
-func (s *streamState) captures() bool {
+func (s *state) captures() bool {
 	return slices.ContainsFunc(s.slots, func(slot Slot) bool { return !slot.Lost })
 }
 
-// Stream is the change stream in the last committed state.
-type Stream struct {
+// Status is that of the stream in one state.
+type Status struct {
 	Slots    []Slot
 	Position changes.LSN // all that is committed lies before it
 	Bytes    int64       // of all records so far
@@ -78,7 +80,7 @@ type Stream struct {
 }
 
 // Slot returns the one with a name, or nil.
-func (s *Stream) Slot(name string) *Slot {
+func (s *Status) Slot(name string) *Slot {
 	if at := slotNamed(s.Slots, name); at >= 0 {
 		return &s.Slots[at]
 	}
@@ -86,7 +88,7 @@ func (s *Stream) Slot(name string) *Slot {
 }
 
 // Kept returns about how many bytes a slot keeps.
-func (s *Stream) Kept(slot *Slot) int64 {
+func (s *Status) Kept(slot *Slot) int64 {
 	if slot.Lost {
 		return 0
 	}
@@ -97,44 +99,31 @@ func slotNamed(slots []Slot, name string) int {
 	return slices.IndexFunc(slots, func(s Slot) bool { return s.Name == name })
 }
 
-// Stream returns that of the database. A database that has never had a slot has the indexes of the log as its LSNs.
-func (s *Store) Stream() Stream {
-	index := s.AppliedIndex()
-	st := s.stream.Load()
-	return Stream{Slots: st.slots, Position: changes.LSN(int64(index) + st.offset), Bytes: st.offset, Captures: st.captures(), Excess: st.excess}
+// Status returns the present one, without its Position.
+func (c *Writer) Status() Status {
+	return Status{Slots: c.state.slots, Bytes: c.state.offset, Captures: c.state.captures(), Excess: c.state.excess}
 }
 
-// publish shows the state that has been committed.
-func (c *capture) publish() {
-	if was := c.store.stream.Load(); was == nil || was.offset != c.stream.offset || was.excess != c.stream.excess || !slices.Equal(was.slots, c.stream.slots) {
-		c.store.stream.Store(new(c.stream))
-		if was != nil && was.offset != c.stream.offset {
-			c.store.config.OnCaptured()
-		}
-	}
-}
-
-// load reads the state from the file.
-func (c *capture) load() (err error) {
-	conn := c.writer.conn
-	*c = capture{applier: c.applier}
-	if c.stream.exists, err = conn.HasTable("polyreme_stream"); !c.stream.exists {
+// Load reads the state from the file.
+func (c *Writer) Load(conn *sqlite.Conn, env *builtin.Env, ids *xacts.Writer) (err error) {
+	*c = Writer{conn: conn, env: env, xacts: ids}
+	if c.state.exists, err = conn.HasTable("polyreme_stream"); !c.state.exists {
 		return err
 	}
-	if c.stream.offset, err = conn.QueryInt64(streamBytesSQL); err != nil {
+	if c.state.offset, err = conn.QueryInt64(streamBytesSQL); err != nil {
 		return err
 	}
-	c.stream.excess = true
+	c.state.excess = true
 	return c.loadSlots()
 }
 
-func (c *capture) loadSlots() error {
-	rows, err := allRows(c.writer.conn, "polyreme_slot")
-	c.stream.slots = nil
+func (c *Writer) loadSlots() error {
+	rows, err := c.conn.QueryRows("SELECT * FROM polyreme_slot")
+	c.state.slots = nil
 	for _, row := range rows {
-		c.stream.slots = append(c.stream.slots, Slot{string(row[0].Bytes), string(row[1].Bytes), row[2].Bool(), changes.LSN(row[3].Int64()), row[4].Bool()})
+		c.state.slots = append(c.state.slots, Slot{string(row[0].Bytes), string(row[1].Bytes), row[2].Bool(), changes.LSN(row[3].Int64()), row[4].Bool()})
 	}
-	slices.SortFunc(c.stream.slots, func(a, b Slot) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(c.state.slots, func(a, b Slot) int { return cmp.Compare(a.Name, b.Name) })
 	return err
 }
 
@@ -148,28 +137,25 @@ func ErrSlotExists(name string) *pgerr.Error {
 	return pgerr.New(pgerr.DuplicateObject, "replication slot \"%s\" already exists", name)
 }
 
-// slot is OpSlot.
-func (c *capture) slot(e *raftlog.Entry) (raftlog.Result, error) {
-	s, ok := raftlog.ParseSlot(e.Operations[0].Params)
-	at, name := slotNamed(c.stream.slots, s.Name), types.TextValue(s.Name)
-	err := c.flush()
+// Slot is OpSlot.
+func (c *Writer) Slot(s raftlog.Slot) (raftlog.Result, error) {
+	at, name := slotNamed(c.state.slots, s.Name), types.TextValue(s.Name)
+	err := c.Flush()
 	switch {
 	case err != nil:
-	case !ok || !c.applied.version.Has(raftlog.Slots):
-		return failed(0, pgerr.New(pgerr.ProtocolViolation, "an operation on a replication slot is malformed")), nil
 	case s.Action == raftlog.SlotCreate && at >= 0:
-		return failed(0, ErrSlotExists(s.Name)), nil
-	case s.Action == raftlog.SlotCreate && len(c.stream.slots) >= SlotsMax:
-		return failed(0, pgerr.New(pgerr.ConfigurationLimitExceeded, "all replication slots are in use").WithHint("Free one. A database may have %d.", SlotsMax)), nil
+		return raftlog.Result{Status: raftlog.Failed, Err: ErrSlotExists(s.Name)}, nil
+	case s.Action == raftlog.SlotCreate && len(c.state.slots) >= SlotsMax:
+		return raftlog.Result{Status: raftlog.Failed, Err: pgerr.New(pgerr.ConfigurationLimitExceeded, "all replication slots are in use").WithHint("Free one. A database may have %d.", SlotsMax)}, nil
 	case s.Action == raftlog.SlotCreate:
 		err = c.create(s)
 	case s.Action == raftlog.SlotMessage:
 		err = c.loneMessage(s)
-	case s.Action == raftlog.SlotTend && !c.stream.exists:
+	case s.Action == raftlog.SlotTend && !c.state.exists:
 	case s.Action == raftlog.SlotTend:
 		err = c.alter("UPDATE polyreme_slot SET lost = 1 WHERE confirmed < ?1", types.IntValue(c.lsn()-s.Number))
 	case at < 0:
-		return failed(0, ErrNoSlot(s.Name)), nil
+		return raftlog.Result{Status: raftlog.Failed, Err: ErrNoSlot(s.Name)}, nil
 	case s.Action == raftlog.SlotDrop:
 		err = c.alter("DELETE FROM polyreme_slot WHERE name = ?1", name)
 	default:
@@ -178,26 +164,20 @@ func (c *capture) slot(e *raftlog.Entry) (raftlog.Result, error) {
 	return raftlog.Result{Status: raftlog.Applied, Number: uint64(c.lsn())}, err
 }
 
-func (c *capture) create(s raftlog.Slot) error {
-	conn := c.writer.conn
-	if !c.stream.exists {
+func (c *Writer) create(s raftlog.Slot) error {
+	conn := c.conn
+	if !c.state.exists {
 		if err := conn.Exec(streamTables); err != nil {
 			return err
 		}
-		c.stream.exists = true
-	}
-	if !c.stream.captures() {
-		if err := c.written.begin(conn, c.format); err != nil {
-			return err
-		}
-		c.written.note(raftlog.SlotsRelation)
+		c.state.exists = true
 	}
 	return c.alter("INSERT INTO polyreme_slot VALUES (?1, ?2, ?3, ?4, 0)", types.TextValue(s.Name), types.TextValue(s.Text), types.BoolValue(s.Number != 0), types.IntValue(c.lsn()))
 }
 
 // loneMessage writes a message outside of any transaction. It is a chunk of its own, which counts as committed where it begins.
-func (c *capture) loneMessage(s raftlog.Slot) error {
-	if !c.stream.captures() {
+func (c *Writer) loneMessage(s raftlog.Slot) error {
+	if !c.state.captures() {
 		return nil
 	}
 	r := changes.Record{Kind: changes.Message, Prefix: s.Name, Content: []byte(s.Text)}
@@ -206,13 +186,13 @@ func (c *capture) loneMessage(s raftlog.Slot) error {
 }
 
 // alter runs a statement that changes slots, and deletes some of what they do not need any more.
-func (c *capture) alter(sql string, params ...types.Value) error {
-	conn := c.writer.conn
+func (c *Writer) alter(sql string, params ...types.Value) error {
+	conn := c.conn
 	if err := errors.Join(conn.Run(sql, params...), c.loadSlots()); err != nil {
 		return err
 	}
 	needed := c.lsn()
-	for _, s := range c.stream.slots {
+	for _, s := range c.state.slots {
 		if !s.Lost {
 			needed = min(needed, int64(s.Confirmed))
 		}
@@ -226,18 +206,18 @@ func (c *capture) alter(sql string, params ...types.Value) error {
 	if err != nil {
 		return err
 	}
-	c.stream.excess = bound[0].Int64() < keep
-	return errors.Join(conn.Run("UPDATE polyreme_stream SET bytes = ?1, xact = ?2", types.IntValue(c.stream.offset), types.IntValue(c.xacts.Next())),
+	c.state.excess = bound[0].Int64() < keep
+	return errors.Join(conn.Run("UPDATE polyreme_stream SET bytes = ?1, xact = ?2", types.IntValue(c.state.offset), types.IntValue(c.xacts.Next())),
 		conn.Run("DELETE FROM polyreme_change WHERE lsn < ?1", bound[0]),
 		conn.Run("DELETE FROM polyreme_decoded WHERE until BETWEEN 1 AND ?1 AND number < (SELECT max(number) FROM polyreme_decoded)", bound[0]))
 }
 
-// retireDropped notes that no later record names the definitions of tables that are gone.
-func (c *capture) retireDropped() error {
-	if !c.stream.exists {
+// RetireDropped notes that no later record names the definitions of tables that are gone.
+func (c *Writer) RetireDropped() error {
+	if !c.state.exists {
 		return nil
 	}
-	return c.writer.conn.Run("UPDATE polyreme_decoded SET until = ?1 WHERE until = 0 AND relation NOT IN (SELECT oid FROM pg_class)", types.IntValue(c.lsn()))
+	return c.conn.Run("UPDATE polyreme_decoded SET until = ?1 WHERE until = 0 AND relation NOT IN (SELECT oid FROM pg_class)", types.IntValue(c.lsn()))
 }
 
 // firstNeeded returns an LSN at which the chunks begin of the transactions that were committed at another LSN or later.

@@ -1,7 +1,6 @@
-package sqlfsm
+package stream
 
 import (
-	"context"
 	"errors"
 	"strings"
 
@@ -21,8 +20,8 @@ import (
 // OriginsMax bounds the origins of a database that are no subscription's.
 const OriginsMax = 1000
 
-// ReplicationOrigin is another server whose transactions are replayed here.
-type ReplicationOrigin struct {
+// Origin is another server whose transactions are replayed here.
+type Origin struct {
 	ID            uint32
 	Name          string
 	Remote, Local changes.LSN // the end of its last transaction at the other server, and about where that is here
@@ -37,25 +36,15 @@ func ErrNoOrigin(name string) *pgerr.Error {
 	return pgerr.New(pgerr.UndefinedObject, "replication origin \"%s\" does not exist", name)
 }
 
-// Origins returns those of the newest state, in the order of their ids.
-func (s *Store) Origins(ctx context.Context) ([]ReplicationOrigin, error) {
-	r, err := s.Reader(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer r.Release()
-	all, err := readOrigins(r.Conn)
-	return all, r.Err(err)
-}
-
-func readOrigins(conn *sqlite.Conn) (all []ReplicationOrigin, err error) {
+// Origins returns those of the state that a connection sees, in the order of their ids.
+func Origins(conn *sqlite.Conn) (all []Origin, err error) {
 	if exists, err := conn.HasTable("polyreme_origin"); !exists {
 		return nil, err
 	}
 	rows, err := conn.QueryRows("SELECT id, roname, remote, local, moves, mark FROM pg_replication_origin JOIN polyreme_origin ON id = roident ORDER BY id")
 	tables := map[uint32]map[uint32]byte{}
 	for _, v := range rows {
-		o := ReplicationOrigin{uint32(v[0].Int64()), string(v[1].Bytes), changes.LSN(v[2].Int64()), changes.LSN(v[3].Int64()), v[4].Int64(), string(v[5].Bytes), map[uint32]byte{}}
+		o := Origin{uint32(v[0].Int64()), string(v[1].Bytes), changes.LSN(v[2].Int64()), changes.LSN(v[3].Int64()), v[4].Int64(), string(v[5].Bytes), map[uint32]byte{}}
 		all, tables[o.ID] = append(all, o), o.Tables
 	}
 	if err == nil {
@@ -70,13 +59,9 @@ func readOrigins(conn *sqlite.Conn) (all []ReplicationOrigin, err error) {
 	return all, nil
 }
 
-// origin is OpOrigin. There may be no capture.
-func (c *capture) origin(op *raftlog.Operation) error {
-	o, ok := raftlog.ParseOrigin(op.Params)
-	if !ok || c == nil || !c.applied.version.Has(raftlog.Subscriptions) {
-		return pgerr.New(pgerr.ProtocolViolation, "an operation on a replication origin is malformed")
-	}
-	conn := c.writer.conn
+// Origin is OpOrigin.
+func (c *Writer) Origin(o raftlog.Origin) error {
+	conn := c.conn
 	return conn.Unmetered(func() error {
 		if o.Action == raftlog.OriginCreate {
 			return c.createOrigin(o.Name)
@@ -98,8 +83,8 @@ func (c *capture) origin(op *raftlog.Operation) error {
 	})
 }
 
-func (c *capture) createOrigin(name string) error {
-	conn := c.writer.conn
+func (c *Writer) createOrigin(name string) error {
+	conn := c.conn
 	if err := conn.Exec(strings.Join(catalog.OriginTablesSQL, ";")); err != nil {
 		return err
 	}
@@ -113,17 +98,15 @@ func (c *capture) createOrigin(name string) error {
 	case found[1].Int64() > OriginsMax:
 		return pgerr.New(pgerr.ProgramLimitExceeded, "could not find free replication origin ID").WithHint("Drop one. A database may have %d.", OriginsMax)
 	}
-	c.executor.footprint.unlisted = raftlog.AllTables
 	return errors.Join(conn.Run("INSERT INTO pg_replication_origin(roident, roname) VALUES (?1, ?2)", found[1], types.TextValue(name)),
 		conn.Run("INSERT INTO polyreme_origin(id) VALUES (?1)", found[1]))
 }
 
 // alterOrigin runs an action on an origin that has a name and stands at an LSN.
-func (c *capture) alterOrigin(o *raftlog.Origin, name string, stands uint64) error {
-	conn, id, lsn := c.writer.conn, types.IntValue(int64(o.ID)), o.LSN
+func (c *Writer) alterOrigin(o *raftlog.Origin, name string, stands uint64) error {
+	conn, id, lsn := c.conn, types.IntValue(int64(o.ID)), o.LSN
 	switch o.Action {
 	case raftlog.OriginDrop:
-		c.executor.footprint.unlisted = raftlog.AllTables
 		return errors.Join(conn.Run("DELETE FROM pg_replication_origin WHERE roident = ?1", id), conn.Run("DELETE FROM polyreme_origin WHERE id = ?1", id))
 	case raftlog.OriginReplay:
 		c.source, lsn = changes.Origin{ID: o.ID, Name: name, LSN: changes.LSN(o.LSN)}, max(lsn, stands)
@@ -139,20 +122,19 @@ func (c *capture) alterOrigin(o *raftlog.Origin, name string, stands uint64) err
 	if o.State == catalog.TableReady {
 		copiedAt = types.LSNValue(lsn)
 	}
-	c.executor.footprint.unlisted = raftlog.AllTables
 	return errors.Join(conn.Run("UPDATE polyreme_origin SET mark = ?2 WHERE id = ?1", id, types.TextValue(o.Mark)),
 		conn.Run("UPDATE pg_subscription_rel SET srsubstate = ?3, srsublsn = ?4 WHERE srsubid = ?1 AND srrelid = ?2",
 			id, types.IntValue(int64(o.Table)), types.TextBytes([]byte{o.State}), copiedAt))
 }
 
-// disableSubscriptions is for a database that begins a new cluster. It may be older than what its publishers were told, and the old
+// DisableSubscriptions is for a database that begins a new cluster. It may be older than what its publishers were told, and the old
 // cluster may still use the same slots.
-func disableSubscriptions(conn *sqlite.Conn) error {
+func DisableSubscriptions(conn *sqlite.Conn) error {
 	return ifOrigins(conn, "UPDATE pg_subscription SET subenabled = 0")
 }
 
-// forgetOrigins is for the copy of a database: the subscriptions and origins stay those of the original.
-func forgetOrigins(conn *sqlite.Conn) error {
+// ForgetOrigins is for the copy of a database: the subscriptions and origins stay those of the original.
+func ForgetOrigins(conn *sqlite.Conn) error {
 	return ifOrigins(conn, `DELETE FROM pg_description WHERE objoid IN (SELECT oid FROM pg_subscription); DELETE FROM pg_subscription;
 		DELETE FROM pg_subscription_rel; DELETE FROM pg_replication_origin; DELETE FROM polyreme_origin; DELETE FROM polyreme_subscription`)
 }

@@ -1,9 +1,8 @@
-package sqlfsm
+package stream
 
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 
@@ -14,9 +13,8 @@ import (
 	"polyreme/sqlfsm/sqlite"
 )
 
-// ChangeReader reads the change stream for a slot. It pins a state only while Read runs, so a slow consumer holds up no checkpoint.
-type ChangeReader struct {
-	store       *Store
+// Reader reads the stream for a slot. It keeps no state pinned, so a slow consumer holds up no checkpoint.
+type Reader struct {
 	slot        string
 	from        changes.LSN // at or after which the wanted transactions are committed
 	next        int64       // the LSN of the next chunk; 0 before the first is found
@@ -31,14 +29,8 @@ type ChangeReader struct {
 
 const (
 	readBytesMax = 256 << 10 // of the chunks of one Read, but for the last
-	relationsMax = 4096      // that a ChangeReader remembers
+	relationsMax = 4096      // that a Reader remembers
 )
-
-// ChangeReader returns one for the transactions that were committed at an LSN or later, as far as the slot needs them.
-func (s *Store) ChangeReader(slot *Slot, from changes.LSN) *ChangeReader {
-	from = max(from, slot.Confirmed)
-	return &ChangeReader{store: s, slot: slot.Name, from: from, Reached: from, relations: map[int64]*changes.Relation{}}
-}
 
 // ErrSlotLost is the error for a slot that has kept too much.
 func ErrSlotLost(name string) *pgerr.Error {
@@ -47,39 +39,38 @@ func ErrSlotLost(name string) *pgerr.Error {
 		WithHint("Drop the slot, and copy the data anew. max_slot_wal_keep_size is the limit.")
 }
 
-// Position returns the LSN before which all lies that the reader's state has, and after which all that it lacks.
-func (r *Reader) Position() (changes.LSN, error) {
-	var offset int64
-	exists, err := r.Conn.HasTable("polyreme_stream")
-	if exists {
-		offset, err = r.Conn.QueryInt64(streamBytesSQL)
-	}
-	return changes.LSN(int64(r.Index) + offset), r.Err(err)
+// NewReader returns one for the transactions that were committed at an LSN or later, as far as the slot needs them.
+func NewReader(slot *Slot, from changes.LSN) *Reader {
+	from = max(from, slot.Confirmed)
+	return &Reader{slot: slot.Name, from: from, Reached: from, relations: map[int64]*changes.Relation{}}
 }
 
-// Read returns the next records. There may be none.
-func (c *ChangeReader) Read(ctx context.Context) (records []changes.Record, err error) {
-	passed := c.store.AppliedIndex() // the log may have gone on without an entry for this database
-	r, err := c.store.Reader(ctx)
+// Position returns the LSN before which all lies that the state at an index has, and after which all that it lacks. The connection sees that state.
+func Position(conn *sqlite.Conn, index raftlog.Index) (changes.LSN, error) {
+	var offset int64
+	exists, err := conn.HasTable("polyreme_stream")
+	if exists {
+		offset, err = conn.QueryInt64(streamBytesSQL)
+	}
+	return changes.LSN(int64(index) + offset), err
+}
+
+// Read returns the next records of such a state. There may be none.
+func (c *Reader) Read(conn *sqlite.Conn, index raftlog.Index) (records []changes.Record, err error) {
+	end, err := Position(conn, index)
 	if err != nil {
 		return nil, err
-	}
-	defer r.Release()
-	end, err := r.Position()
-	if err != nil {
-		return nil, err
-	}
-	if end += changes.LSN(max(passed, r.Index) - r.Index); end < c.from { // the first wanted transaction may yet begin before from
+	} else if end < c.from { // The first wanted transaction may yet begin before from.
 		c.CaughtUp = true
 		return nil, nil
 	}
-	if records, err = c.read(r.Conn); c.CaughtUp && err == nil {
+	if records, err = c.read(conn); c.CaughtUp && err == nil {
 		c.Reached = max(c.Reached, end)
 	}
-	return records, r.Err(err)
+	return records, err
 }
 
-func (c *ChangeReader) read(conn *sqlite.Conn) (records []changes.Record, err error) {
+func (c *Reader) read(conn *sqlite.Conn) (records []changes.Record, err error) {
 	switch slot, err := conn.QueryRow("SELECT lost FROM polyreme_slot WHERE name = ?1", types.TextValue(c.slot)); {
 	case err != nil:
 		return nil, err
@@ -118,7 +109,7 @@ func (c *ChangeReader) read(conn *sqlite.Conn) (records []changes.Record, err er
 }
 
 // decode appends the records of a chunk, but for those of transactions that were committed too early.
-func (c *ChangeReader) decode(conn *sqlite.Conn, records []changes.Record, lsn int64, data []byte) (_ []changes.Record, err error) {
+func (c *Reader) decode(conn *sqlite.Conn, records []changes.Record, lsn int64, data []byte) (_ []changes.Record, err error) {
 	find := func(number int64) (*changes.Relation, error) { return c.relation(conn, number) }
 	first := len(records) // of the records that lack their Transaction
 	complete := func() {
@@ -162,7 +153,7 @@ func commitAfter(conn *sqlite.Conn, chunk int64) (changes.LSN, error) {
 	return changes.LSN(last[0].Int64()), nil
 }
 
-func (c *ChangeReader) relation(conn *sqlite.Conn, number int64) (*changes.Relation, error) {
+func (c *Reader) relation(conn *sqlite.Conn, number int64) (*changes.Relation, error) {
 	if r := c.relations[number]; r != nil {
 		return r, nil
 	}
