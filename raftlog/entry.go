@@ -174,6 +174,9 @@ const (
 	// OpUnclaimed names the tables Params (INTEGER), in which the transaction has given keys of an EXCLUDE constraint or a deferrable key without
 	// claiming them. It does not go together with another writer of such a table if one of the two is prepared.
 	OpUnclaimed
+	// OpAnnex says that the rows and messages of the entry give no records of the change stream, since the build Stage has these. The next ones
+	// are Params[1] bytes from the place Params[0] on, and name the tables Params[2:]. All are INTEGER.
+	OpAnnex
 	opStepEnd
 )
 
@@ -194,7 +197,7 @@ var kindNames = map[OpKind]string{
 	OpSlot: "replication slots", OpMessage: "emit a message", OpOrigin: "replication origin",
 	OpWrite: "write", OpExpect: "expect rows as found", OpRecheck: "expect keys as checked", OpDraw: "draw from a sequence", OpSetValue: "set a sequence",
 	OpNotify: "notify", OpAddIndex: "add an index", OpCatchUpKeys: "replace keys of an index", OpUnfilled: "note how far an index is filled",
-	OpUnclaimed: "note unclaimed keys", OpBeginXact: "draw a transaction id",
+	OpUnclaimed: "note unclaimed keys", OpBeginXact: "draw a transaction id", OpAnnex: "add records to the change stream",
 }
 
 // String says what the kind does.

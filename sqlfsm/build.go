@@ -11,12 +11,14 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/stream"
 )
 
 // Data that go ahead of their entry (docs/decisions/0139)
 //
 // A build is some trees of records that no query knows. Short entries begin it and append records to it, and then one entry adopts it
-// or drops it. The records are the keys of an index (indexbuild.go), the content of tables (replace.go), or row changes (patch.go).
+// or drops it. The records are the keys of an index (indexbuild.go), the content of tables (replace.go), row changes (patch.go), or
+// a part of the change stream (package stream).
 
 // Build is the random number of a build.
 type Build uint64
@@ -147,6 +149,9 @@ func (x *executor) afterParts(b Build, end []byte) (whole []byte, err error) {
 
 // dropBuild is OpDropBuild.
 func (x *executor) dropBuild(b Build) error {
+	if needed, err := stream.Needs(x.conn, b.tree(0)); needed || err != nil { // Its entry has overtaken this one.
+		return err
+	}
 	return cmp.Or(x.dropTrees(b), x.untrack(b, b.name(), b.changed()))
 }
 

@@ -220,6 +220,8 @@ func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, erro
 			return false, nil
 		}
 		return true, err
+	case raftlog.OpAnnex:
+		return true, a.annex(op)
 	case raftlog.OpOrigin:
 		return true, a.origin(op)
 	case raftlog.OpDraw:

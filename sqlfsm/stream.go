@@ -7,6 +7,7 @@ import (
 	"polyreme/logical/changes"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
 	"polyreme/sqlfsm/stream"
 )
 
@@ -97,4 +98,21 @@ func (a *applier) origin(op *raftlog.Operation) error {
 		a.executor.footprint.unlisted = raftlog.AllTables
 	}
 	return a.capture.Origin(o)
+}
+
+// annex is OpAnnex.
+func (a *applier) annex(op *raftlog.Operation) error {
+	if err := a.executor.requireBuild(Build(op.Stage)); err != nil {
+		return err
+	}
+	return a.capture.Annex(Build(op.Stage).tree(0), op.Params)
+}
+
+// IsAnnex tells whether the change stream needs a build.
+func (s *Store) IsAnnex(ctx context.Context, b Build) (needed bool, err error) {
+	err = s.Read(ctx, func(conn *sqlite.Conn) error {
+		needed, err = stream.Needs(conn, b.tree(0))
+		return err
+	})
+	return needed, err
 }

@@ -12,8 +12,10 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/stream"
 	"polyreme/txn/bulk"
 	"polyreme/txn/changeset"
+	"polyreme/txn/writebuffer"
 )
 
 // The COMMIT of a large transaction
@@ -65,13 +67,16 @@ func (l *largeCommit) run(ctx context.Context) error {
 	if err = l.send(ctx, &sender); err == nil {
 		patch, err = l.sendPatch(ctx, &sender, l.Patched, l.sizes.Dirties())
 	}
+	if err == nil && l.streams() {
+		err = l.sendAnnexes(ctx, &sender, bulk.NewContent(file))
+	}
 	if pgerr.Code(err) == pgerr.DiskFull && l.sizes.OnlyDeletes() { // a long entry needs less room, and may use the reserve
 		return nil
 	} else if err != nil {
 		return err
 	}
 	t.changes.Replaced = l.inEntry(patch)
-	if patch != nil && l.slots != 0 {
+	if patch != nil {
 		return l.graft(ctx, *patch)
 	}
 	return nil
@@ -86,6 +91,8 @@ type largeCommit struct {
 	place int
 	// slots is the state in which the database had no replication slot, or 0 if it has one.
 	slots raftlog.Index
+	// annexes is changeset.Replaced.Annexes.
+	annexes []raftlog.Operation
 	// Replacement describes content, which has the whole tables as they are in state.
 	sqlfsm.Replacement
 	content *bulk.Content
@@ -95,6 +102,11 @@ type largeCommit struct {
 // tables returns both in order, nil for none.
 func (l *largeCommit) tables() []uint32 {
 	return slices.Sorted(slices.Values(slices.Concat(l.Whole, l.Patched)))
+}
+
+// streams tells whether a slot needs rows that apply may not see.
+func (l *largeCommit) streams() bool {
+	return l.slots == 0 && slices.ContainsFunc(l.sizes.Tables, func(t bulk.Table) bool { return t.Changes.Rows() > 0 })
 }
 
 // choose chooses the tables.
@@ -117,10 +129,11 @@ func (l *largeCommit) choose(ctx context.Context) error {
 	defer newest.Release()
 	if index := t.node.Store.AppliedIndex(); !t.node.Store.Stream().Captures {
 		l.slots = index
+	} else if l.streams() && !t.changes.Format.Has(raftlog.TreeWrites) { // The nodes of release 0.3 have to see each row.
+		return nil
 	}
 	for i := range l.sizes.Tables {
 		table := &l.sizes.Tables[i]
-		table.Streamed = l.slots == 0 && table.Changes.Rows() > 0
 		table.Followed = table.ReusesPlaces(cat) && !t.private(table.OID) && l.sizes.AreFollowed()
 		if err := t.survey().Measure(newest, cat, table); err != nil {
 			return err
@@ -128,7 +141,7 @@ func (l *largeCommit) choose(ctx context.Context) error {
 	}
 	l.Choice = bulk.Choose(l.sizes, func(c bulk.Choice) func(uint32) bool {
 		l.place = t.changes.PatchPlace(slices.Concat(c.Patched, slices.DeleteFunc(t.changes.Existing(c.Whole), t.locks.BarsWriters))) // lock may add these
-		return func(table uint32) bool { return t.changes.CanPatch(table, l.place, l.slots == 0) }
+		return func(table uint32) bool { return t.changes.CanPatch(table, l.place) }
 	})
 	return nil
 }
@@ -202,7 +215,7 @@ func (l *largeCommit) read(ctx context.Context) error {
 // inEntry returns what takes the place of the tables' rows there. There may be no patch.
 func (l *largeCommit) inEntry(patch *sqlfsm.Patch) *changeset.Replaced {
 	t, tables := l.tx, l.tables()
-	replaced := &changeset.Replaced{Tables: tables, Whole: l.Whole, Conditions: []raftlog.Condition{t.standing}}
+	replaced := &changeset.Replaced{Tables: tables, Whole: l.Whole, Annexes: l.annexes, Conditions: []raftlog.Condition{t.standing}}
 	if l.slots != 0 && l.Whole != nil {
 		replaced.Conditions = append(replaced.Conditions, raftlog.Condition{Relation: raftlog.SlotsRelation, Index: l.slots})
 	}
@@ -228,8 +241,30 @@ func (l *largeCommit) send(ctx context.Context, sender *bulk.Sender) error {
 	if l.Trees == nil {
 		return nil
 	}
-	if err := sender.Begin(ctx, l.Build.Begin(l.Shapes()...), l.content.Bytes/2); err != nil {
+	return sender.Send(ctx, l.Build, l.content, l.Shapes()...)
+}
+
+// sendAnnexes has the log store the records that the change stream gets of the transaction. They wait in an empty content.
+func (l *largeCommit) sendAnnexes(ctx context.Context, sender *bulk.Sender, records *bulk.Content) error {
+	t := l.tx
+	cat, err := t.Catalog(ctx)
+	if err != nil {
 		return err
 	}
-	return l.content.Each(func(list bulk.List) error { return sender.Append(ctx, l.Build, list.Tree, list.Bytes) })
+	var annexes []stream.Annex
+	err = t.readNewestRows(ctx, cat, func(_ *state, trees storage.Snapshot) (err error) {
+		annexes, err = records.AddAnnexes(ctx, &t.changes, cat, writebuffer.Stored(trees), t.pieceBytes())
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	build, err := t.newBuild(ctx)
+	if err != nil {
+		return err
+	}
+	for _, a := range annexes {
+		l.annexes = append(l.annexes, a.Operation(uint64(build)))
+	}
+	return sender.Send(ctx, build, records, stream.AnnexShape)
 }

@@ -30,7 +30,7 @@ type Builds struct {
 	clean uint32 // the schema cookie of a state that had no build
 }
 
-// Sweep drops the builds whose lock nobody has.
+// Sweep drops the builds whose lock nobody has, and that no slot needs.
 func (w *Builds) Sweep(ctx context.Context, _ *catalog.Catalog) {
 	cookie := w.Store.SchemaCookie()
 	if cookie == w.clean {
@@ -41,7 +41,9 @@ func (w *Builds) Sweep(ctx context.Context, _ *catalog.Catalog) {
 		w.clean = cookie
 	}
 	for _, b := range builds {
-		w.drop(ctx, b)
+		if needed, err := w.Store.IsAnnex(ctx, b); !needed && err == nil {
+			w.drop(ctx, b)
+		}
 	}
 }
 

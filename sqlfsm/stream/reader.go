@@ -18,6 +18,7 @@ type Reader struct {
 	slot        string
 	from        changes.LSN // at or after which the wanted transactions are committed
 	next        int64       // the LSN of the next chunk; 0 before the first is found
+	within      bool        // the transaction of the last chunk goes on
 	transaction changes.Transaction
 	relations   map[int64]*changes.Relation
 
@@ -98,9 +99,13 @@ func (c *Reader) read(conn *sqlite.Conn) (records []changes.Record, err error) {
 			return records, err
 		}
 		lsn, commit, data := chunks.ColumnInt64(0), chunks.ColumnInt64(1), bytes.Clone(chunks.ColumnBytes(2))
-		if records, err = c.decode(conn, records, lsn, data); err != nil {
+		if c.within && lsn > c.next {
+			return c.readAnnex(conn, records)
+		}
+		if records, err = c.decode(conn, records, lsn, data, nil); err != nil {
 			return nil, err
 		}
+		c.within = commit == 0
 		if size, c.next = size+len(data), lsn+int64(len(data)); commit != 0 {
 			c.Reached = max(c.Reached, changes.LSN(c.next))
 		}
@@ -108,9 +113,22 @@ func (c *Reader) read(conn *sqlite.Conn) (records []changes.Record, err error) {
 	return records, nil
 }
 
-// decode appends the records of a chunk, but for those of transactions that were committed too early.
-func (c *Reader) decode(conn *sqlite.Conn, records []changes.Record, lsn int64, data []byte) (_ []changes.Record, err error) {
-	find := func(number int64) (*changes.Relation, error) { return c.relation(conn, number) }
+// readAnnex appends the records of the next chunk, which is in an annex.
+func (c *Reader) readAnnex(conn *sqlite.Conn, records []changes.Record) ([]changes.Record, error) {
+	data, numbers, err := annexedChunk(conn, c.next)
+	if err != nil {
+		return nil, err
+	}
+	records, err = c.decode(conn, records, c.next, data, numbers)
+	c.next += int64(len(data))
+	return records, err
+}
+
+// decode appends the records of a chunk, but for those of transactions that were committed too early. numbers are those of an annex, or nil.
+func (c *Reader) decode(conn *sqlite.Conn, records []changes.Record, lsn int64, data []byte, numbers map[int64]int64) (_ []changes.Record, err error) {
+	find := func(number int64) (*changes.Relation, error) {
+		return c.relation(conn, cmp.Or(numbers[number], number))
+	}
 	first := len(records) // of the records that lack their Transaction
 	complete := func() {
 		for i := first; i < len(records); i++ {

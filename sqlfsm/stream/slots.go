@@ -40,7 +40,7 @@ const streamBytesSQL = "SELECT ifnull((SELECT bytes FROM polyreme_change ORDER B
 
 // ForgetSQL is for the copy of a database, which no consumer knows.
 const ForgetSQL = `DROP TABLE IF EXISTS polyreme_slot; DROP TABLE IF EXISTS polyreme_stream; DROP TABLE IF EXISTS polyreme_change;
-	DROP TABLE IF EXISTS polyreme_decoded; DROP TABLE IF EXISTS polyreme_moving`
+	DROP TABLE IF EXISTS polyreme_decoded; DROP TABLE IF EXISTS polyreme_moving; DROP TABLE IF EXISTS polyreme_annex`
 
 const (
 	// SlotsMax bounds those of a database.
@@ -208,7 +208,7 @@ func (c *Writer) alter(sql string, params ...types.Value) error {
 	}
 	c.state.excess = bound[0].Int64() < keep
 	return errors.Join(conn.Run("UPDATE polyreme_stream SET bytes = ?1, xact = ?2", types.IntValue(c.state.offset), types.IntValue(c.xacts.Next())),
-		conn.Run("DELETE FROM polyreme_change WHERE lsn < ?1", bound[0]),
+		conn.Run("DELETE FROM polyreme_change WHERE lsn < ?1", bound[0]), trimAnnexes(conn, bound[0]),
 		conn.Run("DELETE FROM polyreme_decoded WHERE until BETWEEN 1 AND ?1 AND number < (SELECT max(number) FROM polyreme_decoded)", bound[0]))
 }
 

@@ -36,6 +36,7 @@ type Writer struct {
 
 	// Of the running entry:
 	on      bool
+	annexed bool           // its records have come ahead
 	xid     int64          // 0 if it gets the next of xacts
 	time    int64          // of its commit
 	source  changes.Origin // that it is replayed from
@@ -73,7 +74,7 @@ func (c *Writer) lsn() int64 { return int64(c.index) + c.state.offset }
 
 // Begin starts an entry.
 func (c *Writer) Begin(e *raftlog.Entry) {
-	c.on = !c.suspended && c.state.captures()
+	c.on, c.annexed = !c.suspended && c.state.captures(), false
 	c.xid, c.defines, c.began, c.first, c.records, c.moving = e.Xact, e.ChangesSchema, c.state.offset, 0, c.records[:0], nil
 	c.time, c.source = c.clock, changes.Origin{}
 }
@@ -90,8 +91,10 @@ func (c *Writer) Suspend() (resume func()) {
 
 // Wants tells whether the rows that an operation changes give records. It takes nil.
 func (c *Writer) Wants(op *raftlog.Operation) bool {
-	return c != nil && c.on && !c.suspended && !(op.Sequences && c.defines)
+	return c.isOn() && !c.annexed && !(op.Sequences && c.defines)
 }
+
+func (c *Writer) isOn() bool { return c != nil && c.on && !c.suspended }
 
 // End follows the operations of an entry.
 func (c *Writer) End(applied bool) error {
@@ -118,12 +121,17 @@ func (c *Writer) End(applied bool) error {
 
 // add appends a record of the running transaction.
 func (c *Writer) add(r *changes.Record) {
+	c.beginOnce()
+	c.records = r.Append(c.records)
+}
+
+// beginOnce appends the first record of the running transaction, unless it has one.
+func (c *Writer) beginOnce() {
 	if c.first == 0 {
 		c.first = c.lsn()
 		begin := changes.Record{Kind: changes.Begin, Transaction: changes.Transaction{Xid: uint32(cmp.Or(c.xid, c.xacts.Next())), Time: c.time, Origin: c.source}}
 		c.records = begin.Append(c.records)
 	}
-	c.records = r.Append(c.records)
 }
 
 // write makes a chunk of the records so far. commit is the LSN of the transaction's last record if the chunk has that, else 0.
@@ -260,7 +268,7 @@ func (t *Table) read(row []types.Value, column func(place int) types.Value, rowi
 
 // Truncate adds the record of an OpClearTables. It takes nil.
 func (c *Writer) Truncate(op *raftlog.Operation) error {
-	if !c.Wants(&raftlog.Operation{}) { // it is no DDL, even if it restarts sequences
+	if !c.isOn() { // it is no DDL, even if it restarts sequences
 		return nil
 	}
 	r := changes.Record{Kind: changes.Truncate, Restarts: op.Sequences}
@@ -282,8 +290,13 @@ func (c *Writer) Message(op *raftlog.Operation) error {
 	if len(op.Params) != 2 || !c.Wants(op) {
 		return nil
 	}
-	c.add(&changes.Record{Kind: changes.Message, Transactional: true, Prefix: string(op.Params[0].Bytes), Content: op.Params[1].Bytes})
+	c.add(MessageRecord(op))
 	return nil
+}
+
+// MessageRecord returns the record of an operation that Message has made.
+func MessageRecord(op *raftlog.Operation) *changes.Record {
+	return &changes.Record{Kind: changes.Message, Transactional: true, Prefix: string(op.Params[0].Bytes), Content: op.Params[1].Bytes}
 }
 
 // Message is the operation that puts a message into the stream, with its transaction.

@@ -16,8 +16,6 @@ type Table struct {
 	Size    sqlite.TableSize // afterwards; its bytes include those of inverted indexes
 	// Postings is about how many keys each row has in these.
 	Postings int64
-	// Streamed tells that the change stream needs each row that has changed. A table that is replaced shows none.
-	Streamed bool
 	// Followed tells that others may wait for rows which have left their places. A table that is replaced does not show what has become of these.
 	Followed bool
 }
@@ -64,7 +62,7 @@ func Choose(s Sizes, patchable func(Choice) func(table uint32) bool) Choice {
 		t := &s.Tables[i]
 		switch tables[t.OID] = t; {
 		case t.work() < long/partsMax:
-		case t.Size.Bytes > copyFactor*t.work() || t.Streamed || t.Followed:
+		case t.Size.Bytes > copyFactor*t.work() || t.Followed:
 			c.Patched = append(c.Patched, t.OID)
 		default:
 			c.Whole = append(c.Whole, t.OID)
@@ -75,7 +73,7 @@ func Choose(s Sizes, patchable func(Choice) func(table uint32) bool) Choice {
 	for _, oid := range wanted {
 		if fits(oid) {
 			c.Patched = append(c.Patched, oid)
-		} else if t := tables[oid]; t.work() >= long && !t.Streamed {
+		} else if tables[oid].work() >= long {
 			c.Whole = append(c.Whole, oid)
 		}
 	}

@@ -38,8 +38,6 @@ func TestChoose(t *testing.T) {
 			name:   "short rows with many keys",
 			tables: with(changed(1, 5, 0), func(t *Table) { t.Changes.Deleted, t.Postings = 1000, 20 }), want: Choice{Whole: []uint32{1}},
 		},
-		{name: "a streamed table", tables: with(changed(1, 5, 5), func(t *Table) { t.Streamed = true }), want: Choice{Patched: []uint32{1}}},
-		{name: "a streamed table without a patch", tables: with(changed(1, 5, 5), func(t *Table) { t.Streamed = true }), noPatches: true},
 	} {
 		got := Choose(Sizes{Tables: k.tables, Large: megabyte}, func(Choice) func(uint32) bool {
 			return func(uint32) bool { return !k.noPatches }

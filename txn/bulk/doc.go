@@ -14,6 +14,7 @@
 //	a much changed table  its rows and keys (Content)                   take the place of the old ones
 //	a large table         its row changes (Changes)                     run, or the nodes switch to the pages that came of them
 //	a full entry          the row changes that do not fit (Overflow)    run at their places
+//	a replication slot    the records of the change stream (Content)    get their LSNs, and stay while a slot needs them
 //
 // Choose decides between the second and the third. The file of a restored database has no trees, and shares only Sender.Piece.
 package bulk

@@ -58,6 +58,14 @@ func (s *Sender) Append(ctx context.Context, b sqlfsm.Build, tree int, list []by
 	return err
 }
 
+// Send begins a build with trees of some shapes, and appends all of a content.
+func (s *Sender) Send(ctx context.Context, b sqlfsm.Build, content *Content, shapes ...sqlfsm.Shape) error {
+	if err := s.Begin(ctx, b.Begin(shapes...), content.Bytes/2); err != nil {
+		return err
+	}
+	return content.Each(func(list List) error { return s.Append(ctx, b, list.Tree, list.Bytes) })
+}
+
 // Drop gives a build up, also if ctx has ended. Where that fails the leader drops it later.
 func (s *Sender) Drop(ctx context.Context, b sqlfsm.Build) {
 	ctx, done := context.WithTimeout(context.WithoutCancel(ctx), dropLimit)

@@ -22,6 +22,8 @@ type Replaced struct {
 	Patch            []raftlog.Operation
 	PatchPlace       int                 // how many Statements come before it
 	Conditions       []raftlog.Condition // for that content to be right
+	// Annexes is nil, or has the OpAnnex for the changes before each of the Statements, and one for the rest.
+	Annexes []raftlog.Operation
 }
 
 // Packing says how a Set becomes the operations of an entry.
@@ -75,7 +77,7 @@ func (s *Set) Operations(p Packing) ([]raftlog.Operation, error) {
 	w.share(replaced.Opening...)
 	var from writebuffer.Seq
 	for i, st := range s.Statements {
-		w.patch(replaced, i)
+		w.ahead(replaced, i)
 		if err := rows.encode(from, st.at); err != nil {
 			return nil, err
 		}
@@ -84,7 +86,7 @@ func (s *Set) Operations(p Packing) ([]raftlog.Operation, error) {
 		}
 		from = st.at
 	}
-	w.patch(replaced, len(s.Statements))
+	w.ahead(replaced, len(s.Statements))
 	if err := rows.encode(from, s.Rows.End()); err != nil {
 		return nil, err
 	}
@@ -128,8 +130,11 @@ func (s *Set) newPacker(p Packing) *packer {
 	return &packer{Packing: p, shared: s.numbered, under: p.First, last: map[string]int{}, operations: make([]raftlog.Operation, 0, len(s.kinds))}
 }
 
-// patch adds that of some tables, if it comes after so many Statements.
-func (w *packer) patch(r *Replaced, statements int) {
+// ahead adds the operations for what has gone ahead, and comes after so many Statements.
+func (w *packer) ahead(r *Replaced, statements int) {
+	if r.Annexes != nil {
+		w.share(r.Annexes[statements])
+	}
 	if r.Patch != nil && r.PatchPlace == statements {
 		w.share(r.Patch...)
 		w.add(sqlfsm.ChangeSettings(w.shared, w.Settings(w.under)))

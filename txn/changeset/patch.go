@@ -35,12 +35,8 @@ func mayAlter(st *Statement, table uint32) bool {
 }
 
 // CanPatch tells whether all row changes of a table may run at such a place. Those from before it may, if the table has only got more
-// columns since. An index that was built ahead has the keys of one moment, which must be no other in the entry. A message has its
-// place among the rows of the change stream.
-func (s *Set) CanPatch(table uint32, place int, streamed bool) bool {
-	if s.Emits() && streamed {
-		return false
-	}
+// columns since. An index that was built ahead has the keys of one moment, which must be no other in the entry.
+func (s *Set) CanPatch(table uint32, place int) bool {
 	rewrites := func(r Rewritten) bool { return r.Table.Relation.OID == table }
 	for i, st := range s.Statements {
 		if !mayAlter(st, table) {

@@ -160,7 +160,7 @@ func (t *Table) lastVersion(rowid int64, kind flags) (*Version, error) {
 		return nil, err
 	}
 	b.garbage += int64(v.bytes)
-	v.flags = kind | v.flags&isWhole
+	v.flags, v.previous = kind|v.flags&isWhole, last.seq
 	for i := 0; kind != isFound && i < len(v.cells); i++ {
 		b.garbage += v.cells[i].long
 		v.cells[i] = cell{}

@@ -23,15 +23,16 @@ type Version struct {
 	Hash int64
 	Note []byte
 
-	seq   Seq
-	flags flags
+	// previous is the version before it, unless it is the first.
+	seq, previous Seq
+	flags         flags
 	// cells has the fields by their numbers in the table.
 	cells []cell
 	// bytes is the size of the record.
 	bytes int
 }
 
-// flags are the first byte of a record. Then come its tag, the number of its table, its rowid, its hash, and the cells that are given.
+// flags are the first byte of a record. Then come its tag, the number of its table, its rowid, its hash, its previous version, and the cells that are given.
 type flags uint8
 
 const (
@@ -106,6 +107,9 @@ func (v *Version) appendTo(record []byte) []byte {
 	if v.Found() {
 		record = binary.AppendUvarint(record, uint64(v.Hash))
 	}
+	if !v.First() {
+		record = binary.AppendUvarint(record, uint64(v.previous))
+	}
 	for i := range v.cells {
 		switch c := &v.cells[i]; {
 		case !c.given:
@@ -168,6 +172,9 @@ func (v *Version) decode(record []byte, tables []*Table) error {
 	v.reset(tables[table], int64(d.number()))
 	if v.Found() {
 		v.Hash = int64(d.number())
+	}
+	if !v.First() {
+		v.previous = Seq(d.number())
 	}
 	for len(d.rest) > 0 {
 		head := d.number()
