@@ -54,9 +54,10 @@ const (
 
 	// Those of format 8.
 
-	TreeWrites    // apply writes rows through cursors, and the entry brings all keys that need an expression
-	LongNodeMarks // nodes are told apart by millions of marks
-	XactCounter   // each transaction id is drawn by an entry of its own
+	TreeWrites        // apply writes rows through cursors, and the entry brings all keys that need an expression
+	LongNodeMarks     // nodes are told apart by millions of marks
+	XactCounter       // each transaction id is drawn by an entry of its own
+	RegexpPreferences // a regular expression and its groups match as much or as little as in PostgreSQL
 
 	featureCount
 )
@@ -95,9 +96,10 @@ var formats = [featureCount]Version{
 	RowVersions:       Version7,
 	TypedRowChanges:   Version7,
 
-	TreeWrites:    Version8,
-	LongNodeMarks: Version8,
-	XactCounter:   Version8,
+	TreeWrites:        Version8,
+	LongNodeMarks:     Version8,
+	XactCounter:       Version8,
+	RegexpPreferences: Version8,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

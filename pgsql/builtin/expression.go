@@ -28,10 +28,11 @@ const (
 type expression struct {
 	re       *regexp.Regexp
 	program  *syntax.Prog
-	longest  bool   // leftmost-longest, else leftmost-first
-	context  bool   // what is before a position can decide whether it matches there
-	anchored bool   // it matches only at the start of the text
-	prefix   []byte // of every match
+	longest  bool        // leftmost-longest, else leftmost-first
+	context  bool        // what is before a position can decide whether it matches there
+	anchored bool        // it matches only at the start of the text
+	prefix   []byte      // of every match
+	parts    *dissection // nil where the places that the program finds are right
 
 	groups   []condition // of the program; nil where all are the pattern's
 	folds    bool        // case does not matter
@@ -109,7 +110,7 @@ func (e *Env) matches(x *expression, text []byte) (bool, error) {
 		return x.re.Match(text), e.meter.Charge(work)
 	}
 	s := e.search(x, text)
-	m, err := s.next()
+	m, err := s.find()
 	return m != nil, err
 }
 
@@ -119,7 +120,10 @@ func (s *search) next() (match []int, err error) {
 	if s.over {
 		return nil, nil
 	}
-	if match, err = s.find(); match == nil || err != nil {
+	if match, err = s.find(); match != nil && err == nil && s.x.parts != nil {
+		err = s.dissect(match)
+	}
+	if match == nil || err != nil {
 		s.over = true
 		return nil, err
 	}

@@ -19,8 +19,7 @@ import (
 // the size of the expression, which regexpSizeMax bounds; long searches charge the
 // meter as they go (matcher).
 //
-// Matches are leftmost-longest, as POSIX and PostgreSQL have it, unless the
-// expression has a non-greedy quantifier, where they are leftmost-first.
+// RE2 finds where a match begins. Where PostgreSQL may give it another end or other groups, a second pass finds these (regexpparts.go).
 
 // regexpFlags are the options of the regexp functions.
 type regexpFlags struct {
@@ -33,6 +32,7 @@ type regexpFlags struct {
 	basic       bool
 	scripts     string // the mark of the locale that stood before the pattern, or ""
 	onlyBounds  bool   // { always begins a bound, as before raftlog.PatternBrackets
+	firstFits   bool   // RE2's places count, as before raftlog.RegexpPreferences
 }
 
 // regexpCacheMax bounds the compiled expressions kept on a connection.
@@ -128,6 +128,7 @@ const regexpWork = 64
 
 func (e *Env) compiled(pattern []byte, flags regexpFlags) (*expression, error) {
 	flags.global, flags.onlyBounds = false, !e.Format.Has(raftlog.PatternBrackets)
+	flags.firstFits = !e.Format.Has(raftlog.RegexpPreferences)
 	if re := e.regexps.entries[regexpKey{string(pattern), flags}]; re != nil {
 		return re, nil
 	}
@@ -222,6 +223,9 @@ func (t *translator) compile() (*expression, error) {
 		text, t.lazy = preferBounds(text)
 	}
 	x, err := newExpression(text, !t.lazy)
+	if err == nil {
+		x.parts = t.dissection(options)
+	}
 	if err != nil || t.within == 0 && !slices.ContainsFunc(t.groups, func(c condition) bool { return c != condition{} }) {
 		return x, err
 	}
@@ -237,6 +241,9 @@ type translator struct {
 	out   strings.Builder
 	flags regexpFlags
 	lazy  bool
+	// tokens are the pieces of out: atoms, quantifiers, parentheses and bars. At most deepest parentheses are open at once.
+	tokens  []string
+	deepest int
 
 	groups []condition
 	opened []int // the parentheses around: the numbers of their groups, 0 for none
@@ -311,8 +318,12 @@ func (t *translator) run() error {
 		if t.in[0] == ')' && t.within > 0 && len(t.opened) == 0 {
 			return nil
 		}
+		before := t.out.Len()
 		if err := t.step(); err != nil {
 			return err
+		}
+		if token := t.out.String()[before:]; token != "" {
+			t.tokens, t.deepest = append(t.tokens, token), max(t.deepest, len(t.opened))
 		}
 	}
 	if t.within+len(t.opened) > 0 {

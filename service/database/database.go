@@ -97,6 +97,7 @@ func start(c *Registry, f *databases.File) *Database {
 	}
 	d.repeat(c.tendSlots(d))
 	d.repeat(newBodyBinder(d).bind)
+	d.repeat(d.nameOldIndexes())
 	d.repeat((&backfill.Filler{Propose: d.propose, Store: f.Store, Logger: c.Logger}).Fill)
 	analyzed := func(cat *catalog.Catalog, tables []uint32) {
 		c.Counts.Maintained(d.Open, cat.Current().OID, tables, cumulative.AutoAnalyze)
