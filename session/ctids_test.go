@@ -38,3 +38,19 @@ func TestCtidFromBeforeAPrimaryKey(t *testing.T) {
 	must(t, conn, "BEGIN; ALTER TABLE heap ADD PRIMARY KEY (id)")
 	sqltest.Expect(t, conn, "SELECT id FROM heap WHERE ctid = '"+sqltest.Run(conn, "SELECT ctid FROM heap WHERE id = 3")+"'", "3")
 }
+
+// A copy by ranges of blocks gets all rows or an error.
+func TestCopyByRangesOfBlocks(t *testing.T) {
+	t.Parallel()
+	c := sqltest.Start(t, 1).Nodes[0].Connect()
+	for first, want := range map[int]string{1: "2000", 70_000: "2000", 100_000_001: "ERROR 0A000", -5: "ERROR 0A000"} {
+		must(t, c, "DROP TABLE IF EXISTS t; CREATE TABLE t (id int PRIMARY KEY, pad text)")
+		must(t, c, fmt.Sprintf("INSERT INTO t SELECT %d + g, repeat('x', 100) FROM generate_series(0, 1999) g", first))
+		end := "'(" + sqltest.Run(c, "SELECT pg_relation_size('t') / current_setting('block_size')::int - 1") + ",65535)'"
+		query := "SELECT count(*) FROM t WHERE ctid BETWEEN '(0,0)' AND "
+		sqltest.Expect(t, c, query+end, want)
+		sqltest.Expect(t, c, "DEALLOCATE ALL; PREPARE part AS "+query+"$1; EXECUTE part("+end+")", want)
+		sqltest.Expect(t, c, "BEGIN ISOLATION LEVEL REPEATABLE READ; DECLARE c CURSOR FOR "+query+end+"; FETCH c", want)
+		must(t, c, "ROLLBACK")
+	}
+}

@@ -2,12 +2,18 @@ package txn
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"polyreme/locks"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
+	"polyreme/pgsql/exec/storage"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/txn/plans"
+	"polyreme/txn/resultset"
 	"polyreme/txn/rowlocks"
 )
 
@@ -72,4 +78,48 @@ func (t *Transaction) refuseOldCtids(p *plans.Plan) error {
 	}
 	return pgerr.Unsupported("searching by ctid is not supported after the transaction's own DDL has changed the ctids that it has read").
 		WithHint("Find the row by a key, or use the ctid before that DDL.")
+}
+
+// refuseBlockRanges fails a query for whole blocks of a table that has rows outside of all its blocks. Programs copy a table by such ranges up to
+// pg_relation_size, and would miss these rows. They end each range with the greatest offset, which no row has in PostgreSQL.
+func (c *Client) refuseBlockRanges(p *Portal, source resultset.Source) error {
+	const blockSize = 8192 // as the setting says
+	for _, limit := range p.Plan.CtidLimits {
+		bound, table := limit.Value(p.Params), limit.Table
+		end, offset := types.TidParts(bound)
+		if bound.IsNull() || offset != math.MaxUint16 || !table.Stored() || table.System {
+			continue
+		}
+		size, err := c.relationSize("main", table)
+		if err != nil {
+			return err
+		}
+		last, err := lastBlock(source, table)
+		if err != nil {
+			return err
+		} else if last > end && last >= uint64(size/blockSize) {
+			return pgerr.Unsupported("reading table \"%s\" by ranges of blocks is not supported", table.Name).
+				WithDetail("Some of its rows have a ctid beyond the size of the table.").WithHint("Split the table by ranges of a key.")
+		}
+	}
+	return nil
+}
+
+// lastBlock returns the greatest block number among the ctids of a table. Negative keys have the greatest ones.
+func lastBlock(source resultset.Source, table *catalog.Relation) (last uint64, err error) {
+	err = source.Read(func(trees storage.Snapshot) error {
+		rows, err := descriptor.NewTable(table).Open(trees)
+		for _, backward := range []bool{false, true} {
+			found := false
+			if err == nil {
+				found, err = rows.Seek(nil, false, backward)
+			}
+			if found {
+				block, _ := types.TidParts(types.IntValue(rows.RowID()))
+				last = max(last, block)
+			}
+		}
+		return err
+	})
+	return last, err
 }

@@ -34,6 +34,9 @@ func (c *Client) FactsOf(ctx context.Context, p *Portal) (*distribution.Facts, e
 
 // planned returns the plan by which the executor runs the query of a portal on a source. oldNulls is distribution.Lacks.NotNulls.
 func (c *Client) planned(ctx context.Context, p *Portal, source resultset.Source, oldNulls []uint32) (*planner.Query, error) {
+	if err := c.refuseBlockRanges(p, source); err != nil {
+		return nil, err
+	}
 	query, lacks := p.Planned, distribution.Lacks{NotNulls: oldNulls}
 	if oldNulls == nil {
 		query = cmp.Or(query, p.Plan.Planned)

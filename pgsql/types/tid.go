@@ -25,7 +25,8 @@ func tidValue(block uint64, offset uint16) Value {
 	return IntValue(int64(block<<tidOffsetBits | uint64(offset)))
 }
 
-func tidParts(v Value) (block uint64, offset uint16) {
+// TidParts takes a tid apart.
+func TidParts(v Value) (block uint64, offset uint16) {
 	n := uint64(v.Int64())
 	return n >> tidOffsetBits, uint16(n)
 }
@@ -54,7 +55,7 @@ func tidNumber(text []byte) (int64, error) {
 }
 
 func tidOut(dst []byte, v Value, _ *Env) []byte {
-	block, offset := tidParts(v)
+	block, offset := TidParts(v)
 	dst = strconv.AppendUint(append(dst, '('), block, 10)
 	dst = strconv.AppendUint(append(dst, ','), uint64(offset), 10)
 	return append(dst, ')')
@@ -63,7 +64,7 @@ func tidOut(dst []byte, v Value, _ *Env) []byte {
 // tidSend gives a block that has no place in PostgreSQL's format eight bytes: a client that
 // knows only four refuses the value, and does not take it for another.
 func tidSend(dst []byte, v Value, _ *Env) []byte {
-	block, offset := tidParts(v)
+	block, offset := TidParts(v)
 	if block > math.MaxUint32 {
 		dst = binary.BigEndian.AppendUint64(dst, block)
 	} else {
@@ -87,7 +88,7 @@ func tidRecv(data []byte) (Value, error) {
 // hashedTid appends what PostgreSQL has in memory: both halves of the block, the upper one
 // first, and the offset.
 func hashedTid(dst []byte, v Value, _ *Env) []byte {
-	block, offset := tidParts(v)
+	block, offset := TidParts(v)
 	dst = binary.LittleEndian.AppendUint16(dst, uint16(block>>16))
 	dst = binary.LittleEndian.AppendUint16(dst, uint16(block))
 	dst = binary.LittleEndian.AppendUint16(dst, offset)

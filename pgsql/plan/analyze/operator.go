@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
@@ -102,6 +103,9 @@ func (a *Analyzer) FinishOp(op *builtin.Operator, args []tree.Expr, pos int) tre
 	}
 	if fn := builtin.FunctionByOID(op.Func); fn != nil && fn.Volatility == 'v' {
 		a.names.MarkVolatile()
+	}
+	if v, ok := args[0].(*tree.Var); ok && op.Name == "<=" && v.OID == types.TidOID && v.Entry.Relation != nil && v.Entry.Columns[v.Col].Hidden {
+		a.names.Found.CtidLimits = append(a.names.Found.CtidLimits, lookup.CtidLimit{Table: v.Entry.Relation, Bound: args[1]})
 	}
 	return &tree.Op{Base: tree.Typed(result, -1, pos), Op: a.collatedOperator(op, args...), Args: args}
 }

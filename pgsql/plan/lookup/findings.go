@@ -6,6 +6,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -53,9 +54,10 @@ type behavior struct {
 	Volatile     bool          // it has a volatile operator or function
 	CtidsOf      []*tree.Entry // whose column ctid it names
 	SeeksCtid    bool          // it names one of these columns in a condition
-	NamesXmin    bool          // it names that column of a table
-	KeptSequence bool          // it draws from a sequence that is not temporary
-	DrawsFrom    []uint32      // those of them that it names by a constant
+	CtidLimits   []CtidLimit
+	NamesXmin    bool     // it names that column of a table
+	KeptSequence bool     // it draws from a sequence that is not temporary
+	DrawsFrom    []uint32 // those of them that it names by a constant
 }
 
 // Does records effects of the statement.
@@ -143,4 +145,23 @@ func (l *Names) Hint(text string) { l.Found.Notices[len(l.Found.Notices)-1].Hint
 func (l *Names) Quietly() (end func()) {
 	notices := l.Found.Notices
 	return func() { l.Found.Notices = notices }
+}
+
+// CtidLimit is the condition ctid <= Bound on a table.
+type CtidLimit struct {
+	Table *catalog.Relation
+	Bound tree.Expr
+}
+
+// Value returns the bound if that is a constant or a parameter, and else NULL.
+func (l CtidLimit) Value(params []types.Value) types.Value {
+	switch x := l.Bound.(type) {
+	case *tree.Const:
+		return x.Val
+	case *tree.Param:
+		if x.Num <= len(params) {
+			return params[x.Num-1]
+		}
+	}
+	return types.Value{}
 }
