@@ -139,6 +139,8 @@ func (d *descriptor) call(h Host, function string, a []types.Value) (v types.Val
 	}
 	if !d.writes {
 		return v, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "large object descriptor %d was not opened for writing", a[0].Int64())
+	} else if err := o.hold(); err != nil {
+		return v, err
 	}
 	if function != "be_lowrite" {
 		return types.IntValue(0), o.truncate(a[1].Int64())

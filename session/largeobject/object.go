@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"strings"
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/types"
@@ -46,7 +47,7 @@ func create(h Host, oid types.Value, data []byte) (types.Value, error) {
 func (o object) check(mode int64) error {
 	rows, err := o.System("SELECT lomowner, lomacl FROM pg_catalog.pg_largeobject_metadata WHERE oid = $1", o.oid)
 	if err == nil && len(rows) == 0 {
-		return pgerr.New(pgerr.UndefinedObject, "large object %d does not exist", o.oid.Int64())
+		return o.errMissing()
 	}
 	needed := map[int64]acl.Rights{invRead: acl.Select, invWrite: acl.Select | acl.Update, invRead | invWrite: acl.Select | acl.Update}[mode&(invRead|invWrite)]
 	if err != nil || o.May(uint32(rows[0][0].Int64()), types.ACLOf(rows[0][1]), needed) {
@@ -56,6 +57,19 @@ func (o object) check(mode int64) error {
 		return pgerr.New(pgerr.InsufficientPrivilege, "must be owner of large object %d", o.oid.Int64())
 	}
 	return pgerr.New(pgerr.InsufficientPrivilege, "permission denied for large object %d", o.oid.Int64())
+}
+
+// hold keeps others from dropping the object, whose new pages would outlast it. They may have done so since the transaction's snapshot.
+func (o object) hold() error {
+	rows, err := o.System("SELECT FROM pg_catalog.pg_largeobject_metadata WHERE oid = $1 FOR KEY SHARE", o.oid)
+	if err == nil && len(rows) == 0 || pgerr.Code(err) == pgerr.SerializationFailure && strings.Contains(err.Error(), "due to concurrent") {
+		return o.errMissing()
+	}
+	return err
+}
+
+func (o object) errMissing() error {
+	return pgerr.New(pgerr.UndefinedObject, "large object %d does not exist", o.oid.Int64())
 }
 
 func checkTarget(of string, at int64) error {
@@ -134,6 +148,8 @@ func (o object) read(at, n int64) ([]byte, error) {
 
 func (o object) put(at int64, data []byte) error {
 	if err := cmp.Or(o.check(invWrite), checkTarget("seek", at)); err != nil {
+		return err
+	} else if err := o.hold(); err != nil {
 		return err
 	}
 	return o.write(at, data)
