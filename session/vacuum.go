@@ -60,6 +60,9 @@ func (s *Session) vacuum(ctx context.Context, p *portal, t *ast.VacuumStmt, r *p
 	if err := cmp.Or(v.checkOptions(t.Options), v.checkLaterOptions(t)); err != nil {
 		return err
 	}
+	if err := s.client.TakeSnapshot(ctx); err != nil {
+		return err
+	}
 	tables, named, err := v.tables(ctx, t.Rels)
 	if err != nil {
 		return err

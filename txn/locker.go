@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -266,13 +267,18 @@ func (k *locking) choose(skips bool) (chosen []int, g locks.Grant, err error) {
 		r.Width = widths[0]
 	}
 	g, err = k.tx.lockRows(k.ctx, r)
+	var skipped []locks.Item
 	for i, held := 0, g.Held; err == nil && i < len(pending) && (k.Want == 0 || len(chosen) < k.Want); i, held = i+1, held[widths[i]:] {
 		if slices.Contains(held[:widths[i]], false) {
 			k.Candidates[pending[i]].Verdict = exec.Dropped
 			k.portal.skipped.Add(&k.Candidates[pending[i]])
+			skipped = append(skipped, r.Items[len(g.Held)-len(held):][:widths[i]]...)
 		} else {
 			chosen = append(chosen, pending[i])
 		}
+	}
+	if skipped != nil && k.tx.repeatableRead() { // PostgreSQL sees that a row is outdated before it looks at its lock.
+		err = cmp.Or(k.tx.catchUp(k.ctx), k.tx.kept.checkUnchanged(k.ctx, skipped))
 	}
 	return chosen, g, err
 }
