@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgwire/pgerr"
 )
 
 // Expressions that only the client's node computes
@@ -60,6 +61,17 @@ func Uses(a *analyze.Analyzer, r *catalog.Relation, text string) (nums []int16) 
 func (d *Planner) indexOnClient(r *catalog.Relation, i *catalog.Index) bool {
 	defer d.analyzer.UsePathFor(r)()
 	return OnClient(d.analyzer, r, i.Where) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return OnClient(d.analyzer, r, key.Expr) })
+}
+
+// hideKeys makes an index a computed one, since one of its functions will need a session. The rows get their keys from the function's old body,
+// just as PostgreSQL leaves the entries of the index alone.
+func (d *Planner) hideKeys(r *catalog.Relation, i *catalog.Index, f *catalog.Function) {
+	if i.BRINTree || i.Shapes {
+		d.fail(-1, pgerr.Unsupported("this change of function %s is not supported while index \"%s\" has its body in it", f.Name, i.Name).
+			WithHint("Drop the index first, and create it again afterwards."))
+	}
+	i = d.alter(r.OID).r.IndexByOID(i.OID)
+	i.Computed, i.StopsEarly = true, false
 }
 
 // Recompute gives all hidden columns of a table new values: their functions may have been replaced.

@@ -85,6 +85,7 @@ func (d *Planner) replaceFunction(s *ast.CreateFunctionStmt, old, f *catalog.Fun
 // redefineUsers gives the tables whose constraints and indexes have the body of a function in them
 // the new one.
 func (d *Planner) redefineUsers(f *catalog.Function) {
+	d.Edit.Function(uint32(f.OID)).Version = d.Edit.Version() // The draft has to show it as a new one.
 	callers := d.mayTakeIn(f)
 	uses := func(text string) bool {
 		return slices.ContainsFunc(d.names.Catalog.CalledFunctions(text), func(oid uint32) bool { return callers[oid] })
@@ -112,22 +113,22 @@ func (d *Planner) redefineUsers(f *catalog.Function) {
 			later = append(later, func() { d.add(d.defineOp(changed, r.Physical)) })
 		}
 		for _, i := range r.Indexes {
-			if i.Physical != "" && !i.Computed && (uses(i.Where) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return uses(key.Expr) })) {
+			if i.Computed || i.Unbuilt || !uses(i.Where) && !slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return uses(key.Expr) }) {
+				continue
+			}
+			var onClient bool
+			if d.names.InCatalog(d.Edit.Draft(), func() { onClient = d.indexOnClient(r, i) }); onClient {
+				d.hideKeys(r, i, f)
+			} else if i.Physical != "" {
 				changed := d.Edit.Relation(r.OID)
-				later = append(later, func() {
-					if d.indexOnClient(changed, i) {
-						d.fail(-1, pgerr.Unsupported("this change of function %s is not supported while index \"%s\" has its body in it", f.Name, i.Name).
-							WithHint("Drop the index first, and create it again afterwards."))
-					}
-					d.buildAgain(changed, i)
-				})
+				later = append(later, func() { d.buildAgain(changed, i) })
 			}
 		}
 	}
 	if len(later) == 0 {
 		return
 	}
-	d.names.InCatalog(d.Edit.Catalog(), func() { // the statement does not rely on what it makes
+	d.names.InCatalog(d.Edit.Draft(), func() { // the statement does not rely on what it makes
 		for _, redefine := range later {
 			redefine()
 		}

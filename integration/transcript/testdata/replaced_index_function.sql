@@ -1,0 +1,37 @@
+-- The function of an index gets a body that cannot be inlined.
+CREATE FUNCTION slug(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT lower($1)';
+CREATE TABLE t (id int PRIMARY KEY, name text CHECK (slug(name) <> 'root'));
+CREATE UNIQUE INDEX t_slug ON t (slug(name));
+CREATE INDEX t_short ON t (id) WHERE slug(name) < 'n2';
+CREATE INDEX t_words ON t USING gin (string_to_array(slug(name), ' '));
+CREATE TABLE child (id int REFERENCES t);
+CREATE TABLE p (k int, name text) PARTITION BY LIST (k);
+CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1);
+CREATE UNIQUE INDEX ON p (k, slug(name));
+INSERT INTO t SELECT g, 'N' || g FROM generate_series(1, 500) g;
+INSERT INTO child VALUES (7);
+INSERT INTO p VALUES (1, 'A');
+BEGIN;
+INSERT INTO t VALUES (501, 'Before');
+CREATE OR REPLACE FUNCTION slug(text) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(lower(w), ' ') FROM unnest(string_to_array($1, ' ')) w$$;
+INSERT INTO t VALUES (502, 'After It');
+COMMIT;
+SELECT id FROM t WHERE slug(name) IN ('n7', 'before', 'after it') ORDER BY id;
+SELECT count(*) FROM t WHERE slug(name) < 'n2';
+SELECT id FROM t WHERE string_to_array(slug(name), ' ') && '{it,n9}' ORDER BY id;
+INSERT INTO t VALUES (503, 'n7');
+INSERT INTO t VALUES (503, 'ROOT');
+INSERT INTO t VALUES (503, 'BEFORE') ON CONFLICT (slug(name)) DO UPDATE SET name = excluded.name RETURNING *;
+DELETE FROM t WHERE id = 7;
+DELETE FROM t WHERE id = 8;
+INSERT INTO t VALUES (503, 'n8');
+CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2);
+INSERT INTO p VALUES (1, 'a');
+INSERT INTO p VALUES (2, 'a'), (2, 'A');
+-- Back again, and into another language.
+CREATE OR REPLACE FUNCTION slug(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT lower($1)';
+CREATE UNIQUE INDEX t_again ON t (slug(name), id);
+CREATE OR REPLACE FUNCTION slug(text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN lower($1); END';
+UPDATE t SET name = 'N10' WHERE id = 9;
+UPDATE t SET name = 'Nine' WHERE id = 9;
+SELECT id FROM t WHERE slug(name) IN ('n9', 'nine');
