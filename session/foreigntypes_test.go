@@ -15,8 +15,8 @@ func TestForeignKeyBetweenTypes(t *testing.T) {
 	unsupported, mismatch := "ERROR 0A000", "ERROR 42804"
 	if golden.Oracle() != "" {
 		c, unsupported = golden.Connect(t), ""
-	} else if got := refusalOf(t, c, "CREATE TABLE p (k timestamp PRIMARY KEY, d date REFERENCES p)"); got !=
-		"foreign key between columns of types date and timestamp without time zone is not supported" {
+	} else if got := refusalOf(t, c, "CREATE TABLE p (k macaddr8 PRIMARY KEY, d macaddr REFERENCES p)"); got !=
+		"foreign key between columns of types macaddr and macaddr8 is not supported" {
 		t.Errorf("the refusal says %q", got)
 	}
 	for _, k := range []struct{ column, value, keyColumn, key, want string }{
@@ -34,8 +34,9 @@ func TestForeignKeyBetweenTypes(t *testing.T) {
 		{"varchar(3)", "a", "char(3)", "a", ""},
 		{"timestamp", "2020-01-02", "timestamptz", "2020-01-02", ""},
 		{"timestamptz", "2020-01-02", "timestamp", "2020-01-02", ""},
-		{"date", "2020-01-02", "timestamp", "2020-01-02", unsupported},
-		{"timestamp", "2020-01-02", "date", "2020-01-02", unsupported},
+		{"date", "2020-01-02", "timestamp", "2020-01-02", ""},
+		{"timestamp", "2020-01-02", "date", "2020-01-02", ""},
+		{"integer", "7", "numeric", "7.00", ""},
 		{"date", "2020-01-02", "timestamptz", "2020-01-02", unsupported},
 		{"macaddr", "08:00:2b:01:02:03", "macaddr8", "08:00:2b:01:02:03", unsupported},
 		{"time", "00:00", "timestamp", "2000-01-01", mismatch},

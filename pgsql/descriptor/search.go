@@ -25,6 +25,8 @@ type Term struct {
 	order  storage.Key
 	exact  bool // See keyPart.
 	period bool
+	// castTo is the type of the value, if the column has to be cast to it. No index serves such a term.
+	castTo types.OID
 }
 
 // Path is a tree whose first keys are values of a search's key.
@@ -34,7 +36,7 @@ type Path struct {
 	Values []int
 }
 
-// ForeignKey describes both ends of one. The keys of all its searches have their values in the order of the constraint's columns.
+// ForeignKey describes both ends of one. The keys of all its searches have their values in the order of the constraint's columns, and of the parent's types.
 type ForeignKey struct {
 	Constraint *catalog.Constraint
 	// Parents has a search for each table that may store a referenced row.
@@ -59,6 +61,9 @@ func NewForeignKey(cat *catalog.Catalog, oid uint32) *ForeignKey {
 			collation = match[i]
 		}
 		terms[i] = Term{order: orderNamed(collation), exact: match.Exact(i), period: k.Period && i == len(terms)-1}
+		if catalog.RefersByCast(child.ColumnByNum(k.Columns[i]).Type, column.Type) {
+			terms[i].castTo = column.Type
+		}
 	}
 	f := &ForeignKey{Constraint: k, Children: newSearch(cat, child, k.Columns, terms)}
 	f.Within(cat, named)
@@ -125,7 +130,33 @@ func (s *Search) pathBy(def *catalog.Index, tree *storage.Tree) Path {
 // equatesAs tells whether the term holds for just the values that a key of an index takes for equal.
 func (t *Term) equatesAs(key storage.Key) bool {
 	equality := func(k storage.Key) string { return expr.OrderNamed(k.Collation, t.Column.Type).ForEquality().Collation }
-	return !t.period && (key.Collation == t.order.Collation || !t.exact && equality(key) == equality(t.order))
+	return !t.period && !t.casts() && (key.Collation == t.order.Collation || !t.exact && equality(key) == equality(t.order))
+}
+
+func (t *Term) casts() bool { return t.castTo != 0 && t.castTo != t.Column.Type }
+
+// cast converts a value of the column. One that can equal no value of the other type becomes an empty blob, as no key is.
+func (t *Term) cast(v types.Value) types.Value {
+	key, err := types.Cast(t.Column.Type, t.castTo, -1, v, false, types.DefaultEnv())
+	back := v
+	if err == nil && t.castTo == types.DateOID { // Only midnight equals a date.
+		back, err = types.Cast(t.castTo, t.Column.Type, -1, key, false, types.DefaultEnv())
+	}
+	if err != nil || !back.Identical(v) {
+		return types.BlobValue([]byte{})
+	}
+	return key
+}
+
+// KeyOf returns the key by which a row is found whose columns have some values. Mostly that is the same slice.
+func (s *Search) KeyOf(values []types.Value) []types.Value {
+	for i := range s.Terms {
+		if t := &s.Terms[i]; t.casts() && !values[i].IsNull() {
+			values = slices.Clone(values)
+			values[i] = t.cast(values[i])
+		}
+	}
+	return values
 }
 
 func (t *Term) stored(v types.Value) types.Value {
@@ -166,7 +197,7 @@ func (s *Search) Compare(a, b []types.Value) int {
 
 // Matches tells whether the columns of the terms, which have some values in a row, meet the conditions of a key.
 func (s *Search) Matches(values, key []types.Value) bool {
-	if s.Compare(values, key) != 0 {
+	if s.Compare(s.KeyOf(values), key) != 0 {
 		return false
 	}
 	last := len(key) - 1

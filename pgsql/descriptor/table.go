@@ -85,7 +85,7 @@ func (t *Table) field(name string) int {
 
 func isKey(r *catalog.Relation, column int16) bool {
 	return slices.ContainsFunc(r.Indexes, func(i *catalog.Index) bool {
-		return i.Unique && i.Where == "" && !i.NullsNotDistinct && !i.HasColumn(0) && i.HasColumn(column)
+		return i.Unique && i.Where == "" && !i.HasColumn(0) && i.HasColumn(column)
 	})
 }
 

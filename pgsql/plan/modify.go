@@ -140,7 +140,7 @@ type Reference struct {
 	Places        []int        // of the key in the row
 	Action        *Stage       // on those that refer to it, or nil; its parameter is a list of old and new keys
 	Ruled         *RuledAction // in its place, where their table has rules
-	Asserted      bool         // SQLite does not know it (catalog.KeyAsserted)
+	Asserted      bool         // apply does not know it (catalog.KeyAsserted)
 	Restricts     bool         // its check cannot be deferred
 	FollowsAction bool         // the check comes after an action: its own, or that of a partitioned table
 	Always        bool         // its check may fail although no key is missing

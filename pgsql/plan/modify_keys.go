@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -265,6 +266,11 @@ func (a planner) refersTo(ref catalog.ForeignKeyRef, i int, column, value tree.E
 	if match, collate := a.keyMatch(ref), a.keyCollation(ref, i); match.Exact(i) || collate != "" {
 		sql := "(" + match.Operand(i, "$1") + " = " + match.Operand(i, "$2") + collate + ")"
 		return &tree.Template{Base: tree.TypedBool(-1), SQL: sql, Args: []tree.Expr{column, value}}
+	}
+	if casts := catalog.RefersByCast(column.Type(), value.Type()); casts && value.Type() == types.DateOID {
+		value, _ = a.analyzer.CoerceTo(value, column.Type(), -1, typeconv.Implicit, -1)
+	} else if casts {
+		column, _ = a.analyzer.CoerceTo(column, value.Type(), -1, typeconv.Implicit, -1)
 	}
 	return tree.Compare(column, "=", value)
 }

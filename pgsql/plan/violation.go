@@ -482,8 +482,12 @@ func (t *translation) stillReferenced(rel, referenced *catalog.Relation, k *cata
 	name := ddl.ForeignKeyName(t.cat, catalog.ForeignKeyRef{Relation: rel, Constraint: k}, referenced.OID)
 	e := t.base(code, "update or delete on table \"%s\" violates %s constraint \"%s\" on table \"%s\"", referenced.Name, what, name, rel.Name)
 	e.Schema, e.Table, e.Constraint = rel.SchemaName, rel.Name, name
-	columns := strings.Split(t.raw.Column, ",")
-	if text, ok := t.keyText(columns, columnNames(t.cat.RelationByOID(k.RefRelation), k.RefColumns)); ok {
+	var columns []string
+	for _, num := range k.RefColumns {
+		columns = append(columns, catalog.ColumnPhysical(num))
+	}
+	t.rel = t.cat.RelationByOID(k.RefRelation)
+	if text, ok := t.keyText(columns, columnNames(t.rel, k.RefColumns)); ok {
 		e.Detail = "Key " + text + " " + is + " referenced from table \"" + rel.Name + "\"."
 	}
 	return e

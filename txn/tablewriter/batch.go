@@ -315,7 +315,7 @@ func (b *Batch) findParents() error {
 			if slices.ContainsFunc(key, types.Value.IsNull) {
 				continue
 			}
-			found, err := searches[n].lock(key)
+			found, err := searches[n].lock(searches[n].key.Children.KeyOf(key))
 			if err != nil {
 				return err
 			}

@@ -110,7 +110,11 @@ func (r *round) check(c Check, keys [][]types.Value) (sound int, err error) {
 }
 
 // checkParents locks the parent of each key that a child still has.
-func (r *round) checkParents(k *descriptor.ForeignKey, keys [][]types.Value) (sound int, err error) {
+func (r *round) checkParents(k *descriptor.ForeignKey, ofChildren [][]types.Value) (sound int, err error) {
+	keys := make([][]types.Value, len(ofChildren))
+	for i, values := range ofChildren {
+		keys[i] = k.Children.KeyOf(values)
+	}
 	parents, expected := parentSearch{round: r, key: k}, false
 	for i, key := range keys {
 		if found, err := parents.lock(key); err != nil {

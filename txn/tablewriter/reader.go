@@ -107,7 +107,7 @@ func (f *finder) expect(ctx context.Context, keys [][]types.Value) error {
 	keys = slices.SortedFunc(slices.Values(keys), f.search.Compare)
 	present := make([][]types.Value, len(keys))
 	err := f.walk(ctx, nil, func() (bool, error) {
-		if at, found := slices.BinarySearchFunc(keys, f.terms.Values, f.search.Compare); found {
+		if at, found := slices.BinarySearchFunc(keys, f.search.KeyOf(f.terms.Values), f.search.Compare); found {
 			present[at] = keys[at]
 		}
 		return true, nil

@@ -37,7 +37,7 @@ func (v *Validator) FirstChild(withParent bool) (found []types.Value, err error)
 			return err
 		}
 		if !slices.ContainsFunc(key, types.Value.IsNull) {
-			if has, err := v.hasParent(key); has != withParent || err != nil {
+			if has, err := v.hasParent(v.key.Children.KeyOf(key)); has != withParent || err != nil {
 				return err
 			}
 		} else if withParent || v.key.Constraint.Match != 'f' || !slices.ContainsFunc(key, func(v types.Value) bool { return !v.IsNull() }) {
@@ -54,6 +54,9 @@ func (v *Validator) FirstChild(withParent bool) (found []types.Value, err error)
 
 // Dangles tells whether a child with a key lacks its parent. With ofParent the period of that child need only overlap that of the key.
 func (v *Validator) Dangles(key []types.Value, ofParent bool) (dangles bool, err error) {
+	if !ofParent {
+		key = v.key.Children.KeyOf(key)
+	}
 	if has, err := v.hasParent(key); has || err != nil {
 		return false, err
 	}

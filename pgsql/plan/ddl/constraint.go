@@ -304,7 +304,7 @@ func (d *Planner) referencedKey(ref *catalog.Relation, def *ast.Constraint, k *c
 	}
 	k.RefColumns = d.foreignColumns(ref, def.RefColumns)
 	for _, i := range ref.Indexes {
-		if i.Immediate() && i.Where == "" && !i.Invalid && !i.NullsNotDistinct && sameColumns(i, k.RefColumns) {
+		if i.Immediate() && i.Where == "" && !i.Invalid && sameColumns(i, k.RefColumns) {
 			if k.Index = i.OID; d.inColumnOrders(ref, i) {
 				return
 			}
@@ -312,11 +312,6 @@ func (d *Planner) referencedKey(ref *catalog.Relation, def *ast.Constraint, k *c
 	}
 	if k.Index != 0 {
 		d.fail(-1, pgerr.Unsupported("a foreign key to an index that has another collation than its columns is not supported").WithHint("Give the columns a UNIQUE constraint."))
-	}
-	if slices.ContainsFunc(ref.Indexes, func(i *catalog.Index) bool {
-		return i.Immediate() && i.Where == "" && i.NullsNotDistinct && sameColumns(i, k.RefColumns)
-	}) {
-		d.fail(-1, pgerr.Unsupported("a foreign key to a key with NULLS NOT DISTINCT is not supported").WithHint("Give the columns a plain UNIQUE constraint, too."))
 	}
 	if slices.ContainsFunc(ref.Indexes, func(i *catalog.Index) bool { return i.Unique && i.Deferrable && sameColumns(i, k.RefColumns) }) {
 		d.failf(-1, pgerr.ObjectNotInPrerequisiteState, "cannot use a deferrable unique constraint for referenced table \"%s\"", ref.Name)
@@ -351,8 +346,7 @@ func fkAction(a ast.FKAction) byte {
 	return 'a'
 }
 
-// checkForeignForm refuses what SQLite's foreign keys cannot do, and types that
-// do not compare.
+// checkForeignForm refuses clauses that do not go together, and types that do not compare.
 func (d *Planner) checkForeignForm(r, ref *catalog.Relation, def *ast.Constraint, k *catalog.Constraint) {
 	if k.Period {
 		d.checkPeriodForm(r, ref, k)
@@ -384,7 +378,7 @@ func (d *Planner) checkForeignForm(r, ref *catalog.Relation, def *ast.Constraint
 
 // checkForeignTypes checks that a column can refer to another.
 func (d *Planner) checkForeignTypes(k *catalog.Constraint, c, to *catalog.Column) {
-	if matchAsStored(c.Type, to.Type) {
+	if matchAsStored(c.Type, to.Type) || catalog.RefersByCast(c.Type, to.Type) && !k.Period {
 		return
 	}
 	casts := typeconv.CanCoerce([]types.OID{c.Type}, []types.OID{to.Type}, typeconv.Implicit) ||
@@ -412,7 +406,7 @@ var storedAlike = [][]types.OID{
 	},
 }
 
-// matchAsStored tells whether SQLite, which compares storage forms, can find the key of one type for a value of another.
+// matchAsStored tells whether a comparison of storage forms can find the key of one type for a value of another.
 func matchAsStored(value, key types.OID) bool {
 	isInteger := slices.Contains(storedAlike[0], value)
 	return value == key || isInteger && key == types.OidOID || slices.Contains(types.DefinitionOf(value).StoredAlike, key) ||

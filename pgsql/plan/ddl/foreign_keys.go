@@ -63,6 +63,11 @@ func (d *Planner) checkRekeyed() {
 		for n, num := range k.Columns {
 			d.checkForeignTypes(k, r.ColumnByNum(num), d.Edit.Peek(k.RefRelation).ColumnByNum(k.RefColumns[n]))
 		}
+		was := d.names.Catalog.RelationByOID
+		if catalog.KeyConverts(r, k, d.referredBy(r, k)) != catalog.KeyConverts(was(r.OID), k, was(k.RefRelation)) {
+			d.Edit.Relation(k.RefRelation) // Its plans know who checks the key.
+			d.add(d.defineOp(r, r.Physical))
+		}
 		if k.Validated {
 			(&alteration{Planner: d, old: r, r: r}).checkKey(k)
 		}

@@ -54,7 +54,9 @@ func (d *Planner) tableSQL(r *catalog.Relation, name string) string {
 
 // hasChecks tells whether the rows of a table have to meet more than its stored definition says.
 func (d *Planner) hasChecks(r *catalog.Relation) bool {
-	ofTable := func(k *catalog.Constraint) bool { return k.Kind == catalog.Check || k.Match == 'f' }
+	ofTable := func(k *catalog.Constraint) bool {
+		return k.Kind == catalog.Check || k.Match == 'f' || k.Kind == catalog.ForeignKey && catalog.KeyConverts(r, k, d.referredBy(r, k))
+	}
 	ofColumn := func(c *catalog.Column) bool {
 		if c.Domain == 0 {
 			return c.IsVirtual() && c.NotNull
