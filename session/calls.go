@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"strings"
 
+	"polyreme/pgsql/analyze/typeconv"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/level"
-	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"

@@ -6,8 +6,8 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 )

@@ -10,9 +10,9 @@ import (
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl/admin"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/admin"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn/plans"

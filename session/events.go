@@ -6,8 +6,8 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/level"
-	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire"

@@ -8,7 +8,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/explain"
+	"polyreme/pgsql/planner/explain"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"

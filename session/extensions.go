@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/extension"
 	"polyreme/pgsql/extension/scripts"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"

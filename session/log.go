@@ -10,7 +10,7 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/explain"
+	"polyreme/pgsql/planner/explain"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn/plans"

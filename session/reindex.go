@@ -9,9 +9,9 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"

@@ -4,9 +4,9 @@ import (
 	"context"
 	"strings"
 
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"

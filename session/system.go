@@ -6,7 +6,7 @@ import (
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"

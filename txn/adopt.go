@@ -7,9 +7,9 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/exec/storage"
-	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/types"
 	"polyreme/txn/changeset"
 	"polyreme/txn/plans"

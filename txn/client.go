@@ -12,7 +12,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"

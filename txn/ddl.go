@@ -7,11 +7,11 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"

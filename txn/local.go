@@ -10,7 +10,7 @@ import (
 	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/distribution"
+	"polyreme/pgsql/planner/distribution"
 	"polyreme/pgsql/types"
 	"polyreme/service/statistics"
 	"polyreme/txn/changeset"

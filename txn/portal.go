@@ -7,7 +7,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec"
-	"polyreme/pgsql/plan/planner"
+	"polyreme/pgsql/planner"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"

@@ -13,7 +13,7 @@ import (
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/planner"
+	"polyreme/pgsql/planner"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"

@@ -7,7 +7,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/distribution"
+	"polyreme/pgsql/planner/distribution"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"

@@ -5,8 +5,8 @@ import (
 	"context"
 
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/distribution"
-	"polyreme/pgsql/plan/planner"
+	"polyreme/pgsql/planner"
+	"polyreme/pgsql/planner/distribution"
 	"polyreme/pgsql/settings"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"

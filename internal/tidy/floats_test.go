@@ -14,7 +14,7 @@ import (
 func computing(t *testing.T) map[string][]*file {
 	rooms := deterministic(load(t))
 	for room := range rooms {
-		if strings.HasPrefix(room, "pgsql/plan") {
+		if planning.MatchString(room) {
 			delete(rooms, room)
 		}
 	}

@@ -37,9 +37,9 @@ var order = strings.Fields(`
 	logical/changes logical/plugins logical/publisher
 	sqlfsm/treewriter sqlfsm/xacts sqlfsm/stream sqlfsm sqlfsm/databases locks archive/store archive
 
-	pgsql/plan/distribution pgsql/plan/tree pgsql/plan/typeconv pgsql/plan/lookup
-	pgsql/plan/deparse pgsql/plan/analyze pgsql/plan/ddl pgsql/plan/admin
-	pgsql/plan/explain pgsql/plan/planner pgsql/plan
+	pgsql/planner/distribution pgsql/tree pgsql/analyze/typeconv pgsql/analyze/lookup
+	pgsql/deparse pgsql/analyze pgsql/ddl pgsql/ddl/admin
+	pgsql/planner/explain pgsql/planner pgsql/plan
 	sqlfsm/replay pgsql/plpgsql archive/restore
 
 	service/sequence service/statistics
@@ -191,17 +191,20 @@ func TestOneDoorPerPillar(t *testing.T) {
 	}
 }
 
+// planning matches the packages between the parser and the executor.
+var planning = regexp.MustCompile(`^pgsql/(plan|analyze|tree|planner|ddl|deparse)(/|$)`)
+
 // TestPlannerHasItsParts: a struct of the planner has a part from another of the planner's packages as a
 // named field, so that a reader sees whose method is called. Only the nodes of the typed tree, which are
 // plain data, may be embedded.
 func TestPlannerHasItsParts(t *testing.T) {
 	for _, f := range load(t) {
-		if !f.inProduct() || !strings.HasPrefix(f.room+"/", "pgsql/plan/") {
+		if !f.inProduct() || !planning.MatchString(f.room) {
 			continue
 		}
 		parts := map[string]bool{}
 		for _, other := range f.imports() {
-			parts[filepath.Base(other)] = strings.HasPrefix(other, "pgsql/plan/") && other != "pgsql/plan/tree"
+			parts[filepath.Base(other)] = planning.MatchString(other) && other != "pgsql/tree"
 		}
 		for n := range ast.Preorder(f.ast) {
 			s, ok := n.(*ast.StructType)

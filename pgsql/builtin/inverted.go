@@ -53,7 +53,7 @@ func invertedClass(e *Env, oid types.OID) *inverted.Class {
 	return inverted.ClassOf(oid)
 }
 
-// registerInverted registers what writes inverted indexes (pgsql/plan/ddl).
+// registerInverted registers what writes inverted indexes (pgsql/ddl).
 func registerInverted(r *registry) {
 	r.aggregates = append(r.aggregates, aggregateEntry{name: "inverted_postings", make: func() Aggregate { return &postings{rows: map[string][]int64{}} }})
 	r.support("inverted_union", true, func(e *Env, a []types.Value) (types.Value, error) {

@@ -12,7 +12,7 @@ const (
 	codeByteWork  = 100
 )
 
-// registerNearest registers what writes the indexes that order rows by distance (pgsql/plan/ddl).
+// registerNearest registers what writes the indexes that order rows by distance (pgsql/ddl).
 func registerNearest(r *registry) {
 	// It takes the names of an access method and of a class, the offset of a row in its block, and the row's value.
 	r.support("nearest_entry", false, func(e *Env, a []types.Value) (types.Value, error) {

@@ -5,7 +5,7 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// The constructors of SQL/JSON, their aggregates, and IS JSON. pgsql/plan/analyze writes the calls.
+// The constructors of SQL/JSON, their aggregates, and IS JSON. pgsql/analyze writes the calls.
 // https://www.postgresql.org/docs/18/functions-json.html#FUNCTIONS-JSON-CREATION-TABLE
 
 // JSONBuild has the clauses of a constructor.

@@ -8,7 +8,7 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// JSON_EXISTS, JSON_QUERY and JSON_VALUE. pgsql/plan/analyze writes the calls:
+// JSON_EXISTS, JSON_QUERY and JSON_VALUE. pgsql/analyze writes the calls:
 //
 //	sql_json_passing(names, type, value, …)                        the variables of PASSING
 //	sql_json_query(clauses, type, typmod, column, item, path, variables)

@@ -14,7 +14,7 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// registerXML implements what makes XML; pgsql/plan/analyze calls most of it.
+// registerXML implements what makes XML; pgsql/analyze calls most of it.
 // https://www.postgresql.org/docs/15/functions-xml.html
 func registerXML(r *registry) {
 	registerXPath(r)

@@ -1,8 +1,8 @@
 package plan
 
 import (
-	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/analyze/lookup"
+	"polyreme/pgsql/ddl"
 )
 
 // What callers see of the rooms behind this one.

@@ -6,12 +6,12 @@ import (
 	"strings"
 
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/distribution"
-	queryplanner "polyreme/pgsql/plan/planner"
-	"polyreme/pgsql/plan/tree"
+	queryplanner "polyreme/pgsql/planner"
+	"polyreme/pgsql/planner/distribution"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 )
 

@@ -1,8 +1,8 @@
 package plan
 
 import (
-	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/analyze/typeconv"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 )
 

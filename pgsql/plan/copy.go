@@ -5,13 +5,13 @@ import (
 	"strconv"
 	"strings"
 
+	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire/pgerr"
 )

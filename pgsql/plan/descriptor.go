@@ -3,15 +3,15 @@ package plan
 import (
 	"iter"
 
+	"polyreme/pgsql/analyze"
+	"polyreme/pgsql/analyze/lookup"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/descriptor"
-	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/distribution"
-	"polyreme/pgsql/plan/lookup"
-	queryplanner "polyreme/pgsql/plan/planner"
-	"polyreme/pgsql/plan/tree"
+	queryplanner "polyreme/pgsql/planner"
+	"polyreme/pgsql/planner/distribution"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 )
 

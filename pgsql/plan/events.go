@@ -2,8 +2,8 @@ package plan
 
 import (
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/ddl"
 )
 
 // noteEvents gives a change of the schema what event triggers need of it.

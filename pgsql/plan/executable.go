@@ -6,9 +6,9 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/level"
-	"polyreme/pgsql/plan/distribution"
-	queryplanner "polyreme/pgsql/plan/planner"
-	"polyreme/pgsql/plan/tree"
+	queryplanner "polyreme/pgsql/planner"
+	"polyreme/pgsql/planner/distribution"
+	"polyreme/pgsql/tree"
 )
 
 // planQuery has the executor run a query. The plan waits for Options.Facts, unless no facts could change it.

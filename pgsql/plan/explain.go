@@ -6,13 +6,13 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/deparse"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/deparse"
-	"polyreme/pgsql/plan/distribution"
-	"polyreme/pgsql/plan/explain"
-	queryplanner "polyreme/pgsql/plan/planner"
-	"polyreme/pgsql/plan/tree"
+	queryplanner "polyreme/pgsql/planner"
+	"polyreme/pgsql/planner/distribution"
+	"polyreme/pgsql/planner/explain"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 )
 

@@ -4,13 +4,13 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/analyze"
+	"polyreme/pgsql/analyze/lookup"
+	"polyreme/pgsql/analyze/typeconv"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/lookup"
-	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/analyze/lookup"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/deparse"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/deparse"
-	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -2,7 +2,7 @@ package plan
 
 import (
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/tree"
 )
 
 // storedOver is tree.Common.Stored.

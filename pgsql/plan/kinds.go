@@ -4,9 +4,9 @@ import (
 	"reflect"
 	"slices"
 
+	"polyreme/pgsql/ddl"
+	"polyreme/pgsql/ddl/admin"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/admin"
-	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgwire/pgerr"
 )
 

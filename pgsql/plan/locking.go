@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/tree"
 )
 
 // Locking is about the rows that a statement locks.

@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/ddl"
-	queryplanner "polyreme/pgsql/plan/planner"
-	"polyreme/pgsql/plan/tree"
+	queryplanner "polyreme/pgsql/planner"
+	"polyreme/pgsql/tree"
 )
 
 // Writes that the executor runs

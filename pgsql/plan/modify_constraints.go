@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/ddl"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/descriptor"
-	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -5,9 +5,9 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/plan/distribution"
-	queryplanner "polyreme/pgsql/plan/planner"
-	"polyreme/pgsql/plan/tree"
+	queryplanner "polyreme/pgsql/planner"
+	"polyreme/pgsql/planner/distribution"
+	"polyreme/pgsql/tree"
 )
 
 // slots tells which slot of the frame has a column, -1 for none.

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/analyze"
+	"polyreme/pgsql/analyze/typeconv"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/level"
-	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

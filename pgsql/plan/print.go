@@ -4,16 +4,16 @@ import (
 	"cmp"
 	"strings"
 
+	"polyreme/pgsql/analyze"
+	"polyreme/pgsql/analyze/lookup"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
+	"polyreme/pgsql/ddl/admin"
+	"polyreme/pgsql/deparse"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/admin"
-	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/deparse"
-	"polyreme/pgsql/plan/lookup"
-	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/tree"
 )
 
 // PrintExpr reprints an expression of the catalog for a session: with pretty

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/ddl"
+	"polyreme/pgsql/tree"
 )
 
 // checkForeignTables refuses a statement that would read or write one. A new row of a partitioned table is

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"polyreme/pgsql/analyze"
+	"polyreme/pgsql/analyze/lookup"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/ddl"
 )
 
 // Rebase returns a statement that has run, for the catalog that others have made since. It looks up no name and checks no privilege again.

@@ -1,10 +1,10 @@
 package plan
 
 import (
+	"polyreme/pgsql/analyze"
+	"polyreme/pgsql/analyze/lookup"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -3,10 +3,10 @@ package plan
 import (
 	"slices"
 
+	"polyreme/pgsql/analyze/lookup"
+	"polyreme/pgsql/deparse"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/deparse"
-	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
 )
 

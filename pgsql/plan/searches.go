@@ -6,7 +6,7 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/descriptor"
-	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 )

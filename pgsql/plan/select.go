@@ -1,12 +1,12 @@
 package plan
 
 import (
+	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 )
 

@@ -8,7 +8,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 )
 

@@ -3,10 +3,10 @@ package plan
 import (
 	"slices"
 
+	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/analyze"
 )
 
 // sizeColumns are the columns of pg_class that a superuser may update, to have the planner take a table for larger or smaller than it is.

@@ -1,13 +1,13 @@
 package plan
 
 import (
+	"polyreme/pgsql/analyze"
+	"polyreme/pgsql/analyze/lookup"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec/expr"
-	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/distribution"
-	"polyreme/pgsql/plan/lookup"
-	queryplanner "polyreme/pgsql/plan/planner"
-	"polyreme/pgsql/plan/tree"
+	queryplanner "polyreme/pgsql/planner"
+	"polyreme/pgsql/planner/distribution"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 )
 

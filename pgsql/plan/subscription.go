@@ -1,8 +1,8 @@
 package plan
 
 import (
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/ddl"
 )
 
 // subscription plans a statement about one. The session runs it at first, because it may have to ask the publisher.

@@ -3,8 +3,8 @@ package plan
 import (
 	"cmp"
 
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/ddl"
 )
 
 // allTag is the tag of a statement about the object of that name, or about all.

@@ -3,12 +3,12 @@ package plan
 import (
 	"slices"
 
+	"polyreme/pgsql/analyze"
+	"polyreme/pgsql/analyze/lookup"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/plan/analyze"
-	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/lookup"
-	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/tree"
 )
 
 // finishTemporary tells whether the statement changes temporary relations only.

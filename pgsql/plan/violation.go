@@ -7,8 +7,8 @@ import (
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/descriptor"
-	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

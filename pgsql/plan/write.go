@@ -4,7 +4,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/tree"
 )
 
 // writeOf begins the plan of a statement that changes rows of a table.

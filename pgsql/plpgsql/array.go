@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strconv"
 
+	"polyreme/pgsql/analyze/typeconv"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 )
 

@@ -3,9 +3,9 @@ package plpgsql
 import (
 	"slices"
 
+	"polyreme/pgsql/analyze/typeconv"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/quote"
-	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 )
 

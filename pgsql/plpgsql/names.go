@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
+	"polyreme/pgsql/analyze/lookup"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/analyze/typeconv"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgwire/pgerr"
 )
 

@@ -3,7 +3,7 @@ package plpgsql
 import (
 	"context"
 
-	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/analyze/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

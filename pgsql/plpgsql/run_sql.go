@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"polyreme/pgsql/analyze/typeconv"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"

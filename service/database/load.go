@@ -11,7 +11,7 @@ import (
 	"polyreme/archive/restore"
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan/admin"
+	"polyreme/pgsql/ddl/admin"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/raftlog/atrest"

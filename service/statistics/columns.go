@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan/distribution"
+	"polyreme/pgsql/planner/distribution"
 	"polyreme/pgsql/types"
 	"polyreme/sqlfsm/sqlite"
 )

@@ -9,7 +9,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/distribution"
+	"polyreme/pgsql/planner/distribution"
 	"polyreme/pgsql/types"
 	"polyreme/sqlfsm/sqlite"
 )

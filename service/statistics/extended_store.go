@@ -9,7 +9,7 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan/distribution"
+	"polyreme/pgsql/planner/distribution"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"

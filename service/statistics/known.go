@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan/distribution"
+	"polyreme/pgsql/planner/distribution"
 	"polyreme/sqlfsm"
 )
 

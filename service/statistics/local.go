@@ -9,7 +9,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec/storage"
-	"polyreme/pgsql/plan/distribution"
+	"polyreme/pgsql/planner/distribution"
 	"polyreme/pgsql/types"
 )
 

@@ -3,7 +3,7 @@ package largeobject
 import (
 	"fmt"
 
-	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/types"
 )
 

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
 	"polyreme/txn/plans"

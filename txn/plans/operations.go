@@ -1,9 +1,9 @@
 package plans
 
 import (
+	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 )

@@ -5,8 +5,8 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"polyreme/pgsql/plan/distribution"
-	"polyreme/pgsql/plan/planner"
+	"polyreme/pgsql/planner"
+	"polyreme/pgsql/planner/distribution"
 )
 
 // variants are the plans that the executor has for a statement, for different statistics and parameters.

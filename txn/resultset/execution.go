@@ -5,7 +5,7 @@ import (
 
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/storage"
-	"polyreme/pgsql/plan/planner"
+	"polyreme/pgsql/planner"
 	"polyreme/pgsql/types"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/writebuffer"

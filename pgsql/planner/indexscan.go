@@ -1,0 +1,275 @@
+package planner
+
+import (
+	"cmp"
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/exec"
+	"polyreme/pgsql/exec/expr"
+	"polyreme/pgsql/planner/distribution"
+)
+
+// search is how an index finds rows for some restrictions.
+type search struct {
+	*index
+	equal        []*restriction // for the first keys
+	lower, upper *restriction   // for the key after these; either may be nil
+	notNull      bool           // that key is not NULL
+	quals        []*expr.Expr   // of all these
+	exact        []*expr.Expr   // those among them that hold for every row that is found
+}
+
+// search returns the narrowest one for some restrictions.
+func (ix *index) search(restrictions []restriction) *search {
+	s := &search{index: ix}
+	use := func(r *restriction) {
+		// The mark for NULL may lie within a range.
+		if s.quals = append(s.quals, r.qual); r.row == nil && (r.equates() || !ix.keys[len(s.equal)].marksNulls) {
+			s.exact = append(s.exact, r.qual)
+		}
+	}
+	for n := range ix.keys {
+		var equal, notNull *restriction
+		for i := range restrictions {
+			switch r := &restrictions[i]; {
+			case !ix.keys[n].serves(r):
+			case r.equates():
+				if equal == nil || r.fixes() && !equal.fixes() {
+					equal = r
+				}
+			case r.op == expr.Distinct && r.values[0] == expr.Null:
+				notNull = r
+			case r.op&expr.NotEqual == expr.Greater && (s.lower == nil || r.narrower(s.lower)):
+				s.lower = r
+			case r.op&expr.NotEqual == expr.Less && (s.upper == nil || r.narrower(s.upper)):
+				s.upper = r
+			}
+		}
+		if equal == nil {
+			for _, r := range []*restriction{s.lower, s.upper, notNull} {
+				if r != nil {
+					use(r)
+					s.notNull = true
+				}
+			}
+			break
+		}
+		use(equal)
+		if s.equal, s.lower, s.upper = append(s.equal, equal), nil, nil; s.findsOneEach() {
+			break
+		}
+	}
+	return s
+}
+
+// narrower tells whether a bound is likely to leave fewer rows than another: it follows an outer row, or has more fields.
+func (r *restriction) narrower(other *restriction) bool {
+	return len(r.row) > len(other.row) || !r.values[0].Invariant() && other.values[0].Invariant()
+}
+
+// findsOneEach tells whether each combination of the equal values has at most one row.
+func (s *search) findsOneEach() bool {
+	return len(s.equal) == len(s.keys) || len(s.equal) >= s.unique && !slices.ContainsFunc(s.equal, func(r *restriction) bool { return r.op != expr.Equal })
+}
+
+// single tells whether the search finds at most one row.
+func (s *search) single() bool {
+	return s.findsOneEach() && !slices.ContainsFunc(s.equal, func(r *restriction) bool { return !r.fixes() })
+}
+
+// ordering is how a search gives its rows.
+type ordering struct {
+	sorted              int
+	backward, moveNulls bool
+}
+
+// orderFor finds how far the search can give its rows in an order.
+func (s *search) orderFor(order []sortKey, restrictions []restriction) (o ordering) {
+	directed, distinct, n := false, true, 0 // distinct: no two rows agree in the keys so far by being NULL
+	for ; o.sorted < len(order); o.sorted++ {
+		for ; n < len(s.equal) && s.equal[n].fixes(); n++ {
+			distinct = distinct && s.equal[n].op == expr.Equal
+		}
+		if n >= len(s.keys) || n >= s.unique && distinct {
+			o.sorted = len(order) // no rows are left to tell apart
+			break
+		}
+		wanted, key := &order[o.sorted], &s.keys[n]
+		if wanted.x.Invariant() || slices.ContainsFunc(restrictions, func(r restriction) bool { return r.fixesKey(wanted) }) {
+			continue
+		}
+		if !key.is(wanted.x) || key.marksNulls || wanted.order.Collation != key.Collation && !(wanted.loose && wanted.order.Collation == key.equality) {
+			break
+		}
+		notNull := key.notNull || n == len(s.equal) && s.notNull || slices.ContainsFunc(restrictions, func(r restriction) bool {
+			return r.op != expr.NotDistinct && (r.op != expr.Distinct || r.values[0] == expr.Null) && expr.Same(r.operand, wanted.x)
+		})
+		if backward := wanted.desc != key.Desc; !wanted.loose {
+			misplaced := wanted.nullsFirst == wanted.desc && !notNull // an index has NULL as the least value
+			if directed && backward != o.backward || misplaced && n != len(s.equal) {
+				break
+			}
+			o.backward, o.moveNulls, directed = backward, o.moveNulls || misplaced, true
+		}
+		distinct = distinct && notNull
+		n++
+	}
+	return o
+}
+
+// fixesKey tells whether all rows that meet the restriction are equal for a key of a sort.
+func (r *restriction) fixesKey(k *sortKey) bool {
+	return r.fixes() && expr.Same(r.operand, k.x) && (r.anyOrder || r.order.Collation == k.order.ForEquality().Collation)
+}
+
+// entries estimates how many a search finds, and how often it goes down the tree for that.
+func (c *scanCosting) entries(s *search) (entries, descents float64) {
+	entries, descents = c.rows*c.p.selectivity(append(slices.Clip(s.quals), s.unsearched()...), c.outputs), 1
+	for _, r := range s.equal {
+		if r.array == nil {
+			descents *= float64(len(r.values))
+		} else if values := c.p.distinct(r.operand); values > 0 {
+			descents *= max(1, c.p.share(r.qual, c.outputs)*values)
+		} else {
+			descents *= unknownValues
+		}
+	}
+	if s.findsOneEach() {
+		entries = min(entries, descents)
+	}
+	return entries, descents
+}
+
+// unsearched returns the parts of a partial index's predicate that are about other columns than the search.
+func (s *search) unsearched() []*expr.Expr {
+	_, parts := split(s.predicate, func(x *expr.Expr) bool { return x.Reads().Meets(readsOf(s.quals)) })
+	return parts
+}
+
+// fetch is the cost of reading the row of an entry of an index. That is low where the table is in the order of the index.
+func (c *scanCosting) fetch(s *search) float64 {
+	if s.def == nil {
+		return c.visit() - rowCost
+	} else if c.used().Within(s.covers) {
+		return 0
+	}
+	scattered := 1.0
+	if key := s.keys[0]; len(key.xs) > 0 {
+		if column := c.p.factsOf(key.xs[0]).stats; column != nil {
+			scattered = 1 - column.Correlation*column.Correlation
+		}
+	}
+	return c.visit() + seekCost + scattered*(c.descent()/2+pageCost*c.missShare())
+}
+
+// byIndex returns the path of an Index Scan, or nil where that is of no use.
+func (c *scanCosting) byIndex(s *search, restrictions []restriction, order []sortKey) *path {
+	o := s.orderFor(order, restrictions)
+	if s.quals == nil && o.sorted == 0 && s.predicate == nil {
+		return nil
+	}
+	return c.indexPath(s, o)
+}
+
+// byClusteredIndex returns the path that reads all rows from the index which CLUSTER has named, if that has all their columns, and
+// else nil. CLUSTER moves no rows, but a query then gets them in the order that it expects.
+func (c *scanCosting) byClusteredIndex() *path {
+	if !slices.ContainsFunc(c.table.Indexes, func(i *catalog.Index) bool { return i.Clustered }) {
+		return nil
+	}
+	for _, ix := range c.allIndexes(c.p) {
+		if ix.def != nil && ix.def.Clustered && ix.def.Where == "" && !ix.def.Inverted && c.used().Within(ix.covers) {
+			return c.indexPath(&search{index: ix}, ordering{})
+		}
+	}
+	return nil
+}
+
+func (c *scanCosting) indexPath(s *search, o ordering) *path {
+	_, filter := split(c.quals, func(x *expr.Expr) bool { return slices.Contains(s.exact, x) })
+	checked, filter := split(filter, func(x *expr.Expr) bool { return s.keyOf(x, c.outputs) >= 0 })
+	entries, descents := c.entries(s)
+	seek := c.descent() + pageCost*c.missShare()/2
+	t := &path{rows: min(c.result, max(entries, 1)), startup: c.p.disabled(distribution.IndexScans) + seek + c.p.costOf(s.quals...), sorted: o.sorted}
+	fetched := entries
+	if _, more := split(checked, func(x *expr.Expr) bool { return slices.Contains(s.quals, x) }); more != nil {
+		fetched = max(t.rows, entries*c.p.selectivity(more, c.outputs))
+	}
+	// Of two indexes that the estimates cannot tell apart, the one that leaves less to test wins.
+	t.total = t.startup + (descents-1)*seek + entries*(rowCost+c.p.costOf(checked...)) + fetched*(c.fetch(s)+c.p.costOf(filter...)) + float64(len(checked)+len(filter))
+	t.single = s.single()
+	t.build = func(need expr.Slots) *step {
+		early := c.early(filter, need)
+		read := early.Union(need.Intersect(c.outputs))
+		covered, kind := read.Within(s.covers), "Index Scan"
+		if !c.changed && (covered && s.def != nil || s.primary && read.Within(readsOf(s.keys[0].xs))) {
+			kind = "Index Only Scan"
+		}
+		step := c.newStep(kind, t)
+		node := &exec.IndexScan{Range: c.keyRange(step, s, o, checked), EarlyInIndex: early.Within(s.covers), LateInIndex: covered}
+		node.Scan, node.Checked, node.Check = c.reading(step, filter, need), c.stored(readsOf(checked).Intersect(c.outputs)), step.test(checked)
+		step.writes = step.writes.Union(readsOf(checked).Intersect(c.outputs))
+		step.markDisabled(distribution.IndexScans)
+		if step.node = node; step.shown != nil {
+			step.shown.Backward = o.backward
+		}
+		return step
+	}
+	return t
+}
+
+// keyOf returns the number of the key about which a condition is one that the entries of the index can answer, or -1.
+func (s *search) keyOf(x *expr.Expr, own expr.Slots) int {
+	r, ok := restrictionOf(x, own)
+	if !ok || s.def == nil || x.Costly() || r.op == expr.NotEqual || !x.Reads().Intersect(own).Within(s.covers) || !expr.Leakproof(x, own) {
+		return -1
+	}
+	return slices.IndexFunc(s.keys[:len(s.keys)-1], func(k indexKey) bool { return k.serves(&r) })
+}
+
+// keyRange compiles a search for a step. checked are more conditions that the step tests on the entries.
+func (c *scanCosting) keyRange(step *step, s *search, o ordering, checked []*expr.Expr) exec.KeyRange {
+	keys := exec.KeyRange{Counters: step.counters(), Index: s.tree, NotNull: s.notNull, Backward: o.backward, MoveNulls: o.moveNulls, Unique: s.findsOneEach()}
+	for _, r := range s.equal {
+		keys.Equal = append(keys.Equal, exec.KeyValues{List: step.evals(r.values), Array: step.eval(r.array), Null: r.op == expr.NotDistinct})
+	}
+	keys.Lower, keys.Upper = c.keyBound(step, s, s.lower), c.keyBound(step, s, s.upper)
+	quals := s.quals
+	if step.shown != nil && checked != nil { // PostgreSQL lists them by their keys, and else as they are written
+		_, more := split(checked, func(x *expr.Expr) bool { return slices.Contains(quals, x) })
+		quals = slices.Concat(quals, more)
+		slices.SortStableFunc(quals, func(x, y *expr.Expr) int {
+			return cmp.Or(max(s.keyOf(x, c.outputs), 0)-max(s.keyOf(y, c.outputs), 0), slices.Index(c.quals, x)-slices.Index(c.quals, y))
+		})
+	}
+	c.showSearch(step, s.index, quals)
+	return keys
+}
+
+// showSearch notes that a step searches an index for some conditions.
+func (c *scanCosting) showSearch(step *step, ix *index, quals []*expr.Expr) {
+	if ix.def != nil {
+		c.p.query.Indexes = append(c.p.query.Indexes, ix.tree)
+	}
+	if step.shown != nil {
+		step.shown.Index = ix.name
+		step.showIndexConditions(quals, c.outputs)
+	}
+}
+
+// keyBound compiles a bound, which may be nil. That of a comparison of rows has as many fields as the index has in one direction.
+func (c *scanCosting) keyBound(step *step, s *search, r *restriction) exec.KeyBound {
+	if r == nil {
+		return exec.KeyBound{}
+	}
+	values, keys := r.values[:1:1], s.keys[len(s.equal):]
+	for i, field := range r.row {
+		next, ok := comparisonOf(field, c.outputs)
+		if !ok || i+1 >= len(keys) || next.op&expr.NotEqual != r.op&expr.NotEqual || !keys[i+1].serves(&next) || keys[i+1].Desc != keys[0].Desc {
+			break
+		}
+		values = append(values, next.values[0])
+	}
+	return exec.KeyBound{Values: step.evals(values), Exclusive: r.op&expr.Equal == 0}
+}
