@@ -19,7 +19,7 @@ func (s *functions) listLocks([]types.Value) []builtin.Row {
 	if err := s.db.Log.WaitApplied(s.client.Running(), s.client.Index()); err != nil {
 		return nil // the statement ends: it was canceled, or the node is
 	}
-	advisory := store.AdvisoryLocks()
+	advisory := store.Advisory().Locks()
 	rows := make([]builtin.Row, 0, len(advisory))
 	for i := range advisory {
 		l := &advisory[i]

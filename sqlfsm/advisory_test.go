@@ -12,6 +12,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/advisory"
 )
 
 // client is a holder of advisory locks in tests.
@@ -192,7 +193,7 @@ func TestAdvisorySameLogSameLocks(t *testing.T) {
 			t.Fatalf("after entry %d: %s and %s", i, x, y)
 		}
 	}
-	if d := cmp.Diff(a.AdvisoryLocks(), b.AdvisoryLocks(), cmp.AllowUnexported(AdvisoryRow{})); d != "" {
+	if d := cmp.Diff(a.Advisory().Locks(), b.Advisory().Locks(), cmp.AllowUnexported(advisory.Row{})); d != "" {
 		t.Errorf("views differ: %s", d)
 	}
 	if a.locks() == "" {
@@ -211,7 +212,7 @@ func TestAdvisoryMalformed(t *testing.T) {
 func TestWaitAdvisory(t *testing.T) {
 	m := newMachine(t)
 	var ended []raftlog.AdvisoryHolder
-	m.WatchAdvisory(func(h raftlog.AdvisoryHolder) {
+	m.Advisory().Watch(func(h raftlog.AdvisoryHolder) {
 		ended = append(ended, h)
 		// Who waits for an index finds the locks as they are there.
 		if got := m.AppliedIndex(); uint64(got) >= m.index {
@@ -224,7 +225,9 @@ func TestWaitAdvisory(t *testing.T) {
 	wait := func(ctx context.Context, n int64) chan error {
 		done := make(chan error, 1)
 		index := m.AppliedIndex()
-		go func() { done <- m.WaitAdvisory(ctx, nil, index, client(n), exclusive(1)) }()
+		go func() {
+			done <- errors.Join(m.WaitApplied(ctx, index), m.Advisory().Wait(ctx, nil, client(n), exclusive(1)))
+		}()
 		return done
 	}
 	ctx, cancel := context.WithCancel(t.Context())
@@ -242,13 +245,13 @@ func TestWaitAdvisory(t *testing.T) {
 	}
 	third = wait(t.Context(), 3)
 	m.advise(raftlog.AdvisoryEnd, raftlog.AdvisoryHolder{Node: "n1"})
-	if err := <-third; !errors.Is(err, ErrAdvisoryLost) {
+	if err := <-third; !errors.Is(err, advisory.ErrLost) {
 		t.Errorf("lost: %v", err)
 	}
 	if len(ended) != 2 || ended[0] != client(2) || ended[1] != client(3) {
 		t.Errorf("told of %v", ended)
 	}
-	if got := m.AdvisoryNodes(); len(got) != 0 {
+	if got := m.Advisory().Nodes(); len(got) != 0 {
 		t.Errorf("nodes %v", got)
 	}
 }

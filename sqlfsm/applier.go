@@ -1,7 +1,6 @@
 package sqlfsm
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -10,6 +9,7 @@ import (
 
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/advisory"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/sqlfsm/stream"
 	"polyreme/sqlfsm/xacts"
@@ -24,7 +24,7 @@ type applier struct {
 	ledger    *ledger
 	versions  versions
 	sequences *sequences
-	advisory  advisory
+	advisory  advisory.Writer
 	prepared  twoPhase
 	written   written
 	xacts     xacts.Writer
@@ -102,7 +102,7 @@ func newApplier(s *Store, writer *connection) *applier {
 	a := &applier{store: s, writer: writer, undoing: undoing{broken: make(map[place]raftlog.Result)}}
 	a.decoder.Known, a.prepared.applier = s.config.Knows, a
 	a.executor.capture = &a.capture
-	a.advisory.database = cmp.Or(s.config.Database, firstDatabaseOID)
+	a.advisory.Database = s.config.Database
 	a.sequences = newSequences(writer.conn)
 	a.sequences.flushed = map[uint32]int64{}
 	writer.env.Sequences, writer.env.Notifier = a.sequences, &a.notifications
@@ -133,7 +133,7 @@ func (a *applier) load() (err error) {
 	if a.ledger, err = loadLedger(conn); err != nil {
 		return err
 	}
-	if err := errors.Join(a.advisory.load(conn), a.prepared.load(), a.written.load(conn), a.xacts.Load(conn), a.capture.Load(conn, a.writer.env, &a.xacts)); err != nil {
+	if err := errors.Join(a.advisory.Load(conn), a.prepared.load(), a.written.load(conn), a.xacts.Load(conn), a.capture.Load(conn, a.writer.env, &a.xacts)); err != nil {
 		return err
 	}
 	if a.deferred, err = conn.DeclaresDeferred(); err != nil {
@@ -209,7 +209,7 @@ func (a *applier) attempt(logs []*raft.Log, results []any) error {
 	a.deciding = false
 	a.released, a.executor.footprint.moves = nil, a.executor.footprint.moves[:0]
 	before := a.applied.index
-	a.advisory.changes.reset()
+	a.advisory.Begin()
 	if err := conn.BeginImmediate(); err != nil {
 		return fmt.Errorf("begin: %w", err)
 	}
@@ -324,7 +324,7 @@ func (a *applier) proposal(encoded []byte) (raftlog.Result, error) {
 		return raftlog.Result{}, err
 	}
 	a.format = raftlog.Version(encoded[0])
-	a.advisory.format, a.executor.unlinks = a.format, a.applied.version.Has(raftlog.UnlinkedTrees)
+	a.advisory.Format, a.executor.unlinks = a.format, a.applied.version.Has(raftlog.UnlinkedTrees)
 	a.writer.env.Format, a.executor.marksRowIDs = a.applied.version, a.applied.version.Has(raftlog.TreeWrites)
 	return a.decide(&a.entry)
 }
@@ -399,7 +399,7 @@ func (a *applier) execute(e *raftlog.Entry, control raftlog.OpKind) (raftlog.Res
 	case raftlog.OpNoop:
 		return raftlog.Result{Status: raftlog.Applied}, nil
 	case raftlog.OpAdvisory:
-		return a.advisory.apply(e)
+		return a.advisory.Apply(e)
 	case raftlog.OpDrawXacts:
 		return a.drawXacts(e)
 	case raftlog.OpSettleXact:
@@ -438,7 +438,7 @@ func (a *applier) executeEntry(e *raftlog.Entry) (raftlog.Result, error) {
 	if err := a.understand(e); err != nil {
 		return raftlog.Result{}, err
 	}
-	if refused, err := a.advisory.guarded(e); refused != nil || err != nil {
+	if refused, err := a.advisory.Guarded(e); refused != nil || err != nil {
 		return *refused, err
 	}
 	if !a.versions.hold(e.Dependencies) || a.isLate(e) {

@@ -105,7 +105,7 @@ func (f *FSM) commit(logs []*raft.Log, results []any) error {
 	if sent := f.applier.notifications.take(); len(sent) > 0 {
 		s.config.OnNotify(sent)
 	}
-	s.advisory.publish(&f.applier.advisory.changes) // before those who wait for the index look
+	s.advisory.Publish(&f.applier.advisory) // before those who wait for the index look
 	s.publish(f.applier)
 	if released := f.applier.released; len(released) > 0 {
 		s.config.OnReleased(released)

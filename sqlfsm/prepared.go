@@ -287,7 +287,7 @@ func (t *twoPhase) parseLocks(params []types.Value) (held preparedLocks, ok bool
 // them back.
 func (t *twoPhase) keepLocks(p *Prepared, held preparedLocks) error {
 	for _, l := range held.advisory {
-		if err := t.advisory.insert(&AdvisoryRow{Holder: p.holder(), Lock: l, Granted: true, Asked: p.Time, place: 1}); err != nil {
+		if err := t.advisory.Give(p.holder(), l, p.Time); err != nil {
 			return err
 		}
 	}
@@ -306,7 +306,7 @@ func (t *twoPhase) releaseLocks(p *Prepared, committed bool) error {
 		released.Index = t.where.index
 	}
 	t.released = append(t.released, released)
-	if _, err := t.advisory.end(p.holder()); err != nil || p.Locks == nil {
+	if _, err := t.advisory.End(p.holder()); err != nil || p.Locks == nil {
 		return err
 	}
 	return t.writer.conn.Run("DELETE FROM polyreme_prepared_locks WHERE xact = ?1", types.IntValue(p.Xact))

@@ -13,6 +13,7 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/raftlog"
 	"polyreme/raftlog/atrest"
+	"polyreme/sqlfsm/advisory"
 	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/sqlfsm/stream"
@@ -177,7 +178,7 @@ type Store struct {
 	checkpoint checkpointer
 	reclaimer  reclaimer
 	progress   Progress
-	advisory   advisoryView
+	advisory   advisory.View
 	recent     recentChanges
 	digests    digests
 	vocabulary vocabulary
@@ -215,7 +216,6 @@ func Open(config Config) (*Store, error) {
 	config.setDefaults()
 	s := &Store{config: config, log: config.Logger, path: filepath.Join(config.Dir, FileName), turns: newTurns()}
 	s.fsm.store, s.vocabulary.store = s, s
-	s.advisory.waiting = make(map[advisoryID]chan struct{})
 	s.reclaimer.store, s.reclaimer.wake = s, make(chan struct{}, 1)
 	s.readers.init(s)
 	if err := s.load(); err != nil {
@@ -242,7 +242,7 @@ func (s *Store) load() error {
 	if err != nil {
 		return err
 	}
-	rows, err := a.advisory.query("ORDER BY id")
+	rows, err := a.advisory.Rows()
 	if err == nil {
 		err = s.reclaimer.load(a.writer.conn)
 	}
@@ -251,7 +251,7 @@ func (s *Store) load() error {
 	}
 	s.fsm.applier = a
 	s.recent.begin(a.applied.index)
-	s.advisory.replace(rows)
+	s.advisory.Replace(rows)
 	a.sequences.moves++
 	s.publish(a)
 	return nil
@@ -394,3 +394,6 @@ func (s *Store) equip(conn *sqlite.Conn) (*connection, error) {
 	}
 	return &connection{conn: conn, env: env}, nil
 }
+
+// Advisory returns the advisory locks of the newest state.
+func (s *Store) Advisory() *advisory.View { return &s.advisory }

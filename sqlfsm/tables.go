@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/advisory"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/sqlfsm/xacts"
 )
@@ -76,14 +77,14 @@ func prepareFile(conn *sqlite.Conn, known raftlog.Version) error {
 	if err := checkFormat(conn, known); err != nil {
 		return err
 	}
-	return conn.Exec(advisoryTables + xacts.Tables + skippedTables) // a file of a release that had none
+	return conn.Exec(advisory.Tables + xacts.Tables + skippedTables) // a file of a release that had none
 }
 
 func createTables(conn *sqlite.Conn) error {
 	if err := conn.BeginImmediate(); err != nil {
 		return err
 	}
-	if err := conn.Exec(ownTables + advisoryTables + xacts.Tables + skippedTables); err != nil {
+	if err := conn.Exec(ownTables + advisory.Tables + xacts.Tables + skippedTables); err != nil {
 		return errors.Join(err, conn.Rollback())
 	}
 	return conn.Commit()

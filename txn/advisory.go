@@ -46,7 +46,10 @@ func (c advisoryClient) Wait(ctx context.Context, stop <-chan struct{}, holder r
 	defer c.host.Waits("advisory")()
 	defer func(began time.Time) { c.node.LockWaits.Observe(time.Since(began)) }(time.Now())
 	c.node.Log.WaitApplied(ctx, c.index) // has the grant applied without a pause; a failure is met again
-	err := c.node.Store.WaitAdvisory(ctx, stop, c.index, holder, l)
+	err := c.node.Store.WaitApplied(ctx, c.index)
+	if err == nil {
+		err = c.node.Store.Advisory().Wait(ctx, stop, holder, l)
+	}
 	c.index = max(c.index, c.node.Store.AppliedIndex())
 	return err
 }

@@ -16,6 +16,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/advisory"
 )
 
 // Log orders entries.
@@ -68,7 +69,7 @@ func New(config Config) *Holders {
 func (k *Holders) Start() {
 	ctx, stop := context.WithCancel(context.Background())
 	k.stop, k.tended = stop, make(chan struct{})
-	k.config.Store.WatchAdvisory(k.lost)
+	k.config.Store.Advisory().Watch(k.lost)
 	go func() {
 		defer close(k.tended)
 		k.tend(ctx)
@@ -126,7 +127,7 @@ func (k *Holders) lost(h raftlog.AdvisoryHolder) {
 		return
 	}
 	if terminate := k.session(h.Session); terminate != nil {
-		terminate(sqlfsm.ErrAdvisoryLost)
+		terminate(advisory.ErrLost)
 	}
 }
 
@@ -160,7 +161,7 @@ func (k *Holders) endLeft(ctx context.Context) {
 // endOrphans ends the holders of this node that are not among its sessions.
 func (k *Holders) endOrphans(ctx context.Context) {
 	ended := map[raftlog.AdvisoryHolder]bool{}
-	for _, h := range k.config.Store.AdvisoryHolders(k.config.Node) {
+	for _, h := range k.config.Store.Advisory().Holders(k.config.Node) {
 		if h.Run == k.run && k.session(h.Session) != nil {
 			continue
 		}

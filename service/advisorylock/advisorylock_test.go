@@ -36,7 +36,7 @@ func TestNoLockOutlivesItsSession(t *testing.T) {
 		defer h.Close(t.Context())
 		h.Leave(leaves, true)
 		time.Sleep(time.Second)
-		if left := node.Store.First().AdvisoryLocks(); len(left) != 1 || left[0].Lock.Key != 1 {
+		if left := node.Store.First().Advisory().Locks(); len(left) != 1 || left[0].Lock.Key != 1 {
 			t.Errorf("locks %v, want that of the session which stays", left)
 		}
 	})

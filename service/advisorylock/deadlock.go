@@ -9,6 +9,7 @@ import (
 	"polyreme/locks"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/advisory"
 )
 
 // Waits for advisory locks in the one graph of waits
@@ -18,7 +19,7 @@ import (
 
 // Waits returns who waits for whom, as pg_blocking_pids tells it.
 func Waits(s *sqlfsm.Store) (waits []locks.Blocked) {
-	for _, queue := range s.AdvisoryQueues() {
+	for _, queue := range s.Advisory().Queues() {
 		for i, w := range queue {
 			for n := 0; !w.Granted && n < i; n++ {
 				if blocks(queue[n], w) {
@@ -33,8 +34,8 @@ func Waits(s *sqlfsm.Store) (waits []locks.Blocked) {
 // Edges is locks.Peers.AdvisoryWaits. Those who wait further ahead lead only to the holders of the lock, so one of
 // them is enough, and none is needed where a holder is in the way.
 func Edges(s *sqlfsm.Store) (edges []locks.AdvisoryWait) {
-	for _, queue := range s.AdvisoryQueues() {
-		holders := slices.IndexFunc(queue, func(row sqlfsm.AdvisoryRow) bool { return !row.Granted })
+	for _, queue := range s.Advisory().Queues() {
+		holders := slices.IndexFunc(queue, func(row advisory.Row) bool { return !row.Granted })
 		for i := holders; i < len(queue); i++ {
 			w, before := queue[i], len(edges)
 			for n := 0; n < i && (n < holders || len(edges) == before); n++ {
@@ -47,11 +48,11 @@ func Edges(s *sqlfsm.Store) (edges []locks.AdvisoryWait) {
 	return edges
 }
 
-func blocks(ahead, w sqlfsm.AdvisoryRow) bool {
+func blocks(ahead, w advisory.Row) bool {
 	return ahead.Holder != w.Holder && ahead.Lock.Conflicts(w.Lock)
 }
 
-func blocked(w, by sqlfsm.AdvisoryRow) locks.Blocked {
+func blocked(w, by advisory.Row) locks.Blocked {
 	return locks.Blocked{PID: uint32(w.PID), By: uint32(by.PID)}
 }
 
@@ -91,7 +92,7 @@ func (k *Holders) givesWay(ctx context.Context, pid uint32) bool {
 	if err != nil || v.Overtake == 0 {
 		return err == nil && v.Deadlock
 	}
-	for _, w := range slices.Concat(k.config.Store.AdvisoryQueues()...) {
+	for _, w := range slices.Concat(k.config.Store.Advisory().Queues()...) {
 		if !w.Granted && uint32(w.PID) == v.Overtake {
 			err = k.propose(ctx, raftlog.Advisory{Action: raftlog.AdvisoryOvertake, Holder: w.Holder, Locks: []raftlog.AdvisoryLock{w.Lock}})
 		}

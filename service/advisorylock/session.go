@@ -10,6 +10,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/advisory"
 )
 
 // Session is what a session knows of its advisory locks. The state machine knows
@@ -136,7 +137,7 @@ func (a *Session) waitLock(ctx context.Context, l raftlog.AdvisoryLock) error {
 		stop = a.Leased.Ended()
 	}
 	err := a.Wait(ctx, stop, a.holder(), l)
-	if errors.Is(err, sqlfsm.ErrAdvisoryStopped) {
+	if errors.Is(err, advisory.ErrStopped) {
 		return a.Leased.Err(err)
 	}
 	return err
@@ -145,7 +146,7 @@ func (a *Session) waitLock(ctx context.Context, l raftlog.AdvisoryLock) error {
 // leaveQueue gives up a lock that was waited for, and that may have been granted
 // meanwhile.
 func (a *Session) leaveQueue(l raftlog.AdvisoryLock, why error) error {
-	if errors.Is(why, sqlfsm.ErrAdvisoryLost) {
+	if errors.Is(why, advisory.ErrLost) {
 		return a.Lose()
 	}
 	if err := a.giveBack([]raftlog.AdvisoryLock{l}); err != nil {
@@ -249,8 +250,8 @@ func (a *Session) Guard(e *raftlog.Entry) {
 
 // Lose ends the session: what it believed to have it has not.
 func (a *Session) Lose() error {
-	a.Terminate(sqlfsm.ErrAdvisoryLost)
-	return sqlfsm.ErrAdvisoryLost
+	a.Terminate(advisory.ErrLost)
+	return advisory.ErrLost
 }
 
 func (a *Session) holder() raftlog.AdvisoryHolder {

@@ -93,7 +93,7 @@ func (r *Registry) tend(ctx context.Context) {
 	known := maps.Clone(r.open)
 	r.mu.Unlock()
 	for _, f := range r.Machine.Files() {
-		if f.Used() || len(f.AdvisoryNodes()) > 0 {
+		if f.Used() || len(f.Advisory().Nodes()) > 0 {
 			if d, err := r.Use(f.Database); err == nil {
 				d.Release()
 			}

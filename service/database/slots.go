@@ -12,7 +12,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/advisory"
 	"polyreme/sqlfsm/stream"
 )
 
@@ -28,8 +28,8 @@ func SlotLock(name string) raftlog.AdvisoryLock {
 
 // SlotUser returns the PID of the session that uses a slot, 0 for none.
 func (d *Database) SlotUser(name string) int64 {
-	rows := d.Store.AdvisoryLocks()
-	if at := slices.IndexFunc(rows, func(row sqlfsm.AdvisoryRow) bool { return row.Granted && row.Lock == SlotLock(name) }); at >= 0 {
+	rows := d.Store.Advisory().Locks()
+	if at := slices.IndexFunc(rows, func(row advisory.Row) bool { return row.Granted && row.Lock == SlotLock(name) }); at >= 0 {
 		return rows[at].PID
 	}
 	return 0

@@ -67,7 +67,7 @@ func (w *Sweeper) Sweep(ctx context.Context, cat *catalog.Catalog) {
 	}
 	// After the catalog: who has made one of its relations is among the owners.
 	owned := map[string]bool{}
-	for _, row := range w.Store.AdvisoryLocks() {
+	for _, row := range w.Store.Advisory().Locks() {
 		if row.Lock.Temporary {
 			owned[catalog.TemporarySchema(row.Lock.Key)] = true
 		}

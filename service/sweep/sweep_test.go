@@ -32,7 +32,7 @@ func TestWhatASessionLeftIsDropped(t *testing.T) {
 		exec(stays, "CREATE TEMP TABLE mine (p pair)")
 		exec(loses, "CREATE TEMP TABLE theirs (p pair)")
 		sqltest.Expect(t, stays, "SELECT count(*) FROM pg_class WHERE relname = 'theirs'", "1")
-		for _, row := range leader.Store.First().AdvisoryLocks() {
+		for _, row := range leader.Store.First().Advisory().Locks() {
 			if row.Holder.Node != "n2" {
 				continue
 			}

@@ -337,7 +337,7 @@ func (m *Machine) Size(database uint32) (bytes int64) {
 // AdvisoryNodes returns the nodes whose clients have advisory locks or wait for them.
 func (m *Machine) AdvisoryNodes() (nodes []string) {
 	for _, f := range m.Files() {
-		nodes = append(nodes, f.AdvisoryNodes()...)
+		nodes = append(nodes, f.Advisory().Nodes()...)
 	}
 	return nodes
 }

@@ -64,7 +64,7 @@ func (f *File) unused() bool { return f.users.Load() == 0 }
 // unneeded tells that, moreover, it has neither row locks, which would be forgotten if it were
 // closed, nor advisory locks, whose holders are watched only while it is open.
 func (f *File) unneeded() bool {
-	return f.unused() && !f.Observer.Load().HasLocks() && len(f.AdvisoryNodes()) == 0
+	return f.unused() && !f.Observer.Load().HasLocks() && len(f.Advisory().Nodes()) == 0
 }
 
 // useIfOpen is Use for a database that is open. It returns nil for another.

@@ -1,14 +1,63 @@
-package sqlfsm
+package advisory
 
 import (
 	"cmp"
+	"errors"
 	"math/rand/v2"
+	"path/filepath"
 	"slices"
 	"testing"
 
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
 )
+
+// machine is a Writer on an empty file, with its View.
+type machine struct {
+	Writer
+	View
+	t *testing.T
+}
+
+func newMachine(t *testing.T) *machine {
+	conn, err := sqlite.Open(sqlite.Config{Path: filepath.Join(t.TempDir(), "locks.db")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { conn.Close() })
+	m := &machine{t: t, Writer: Writer{Format: raftlog.Version8}}
+	if err := errors.Join(conn.Exec(Tables), m.Load(conn), conn.BeginImmediate()); err != nil {
+		t.Fatal(err)
+	}
+	m.Replace(nil)
+	return m
+}
+
+func (m *machine) apply(action raftlog.AdvisoryAction, h raftlog.AdvisoryHolder, locks ...raftlog.AdvisoryLock) raftlog.Result {
+	a := raftlog.Advisory{Action: action, Holder: h, PID: 100 + h.Session, Locks: locks}
+	result, err := m.Apply(&raftlog.Entry{Operations: []raftlog.Operation{a.Operation()}})
+	if err != nil {
+		m.t.Fatal(err)
+	}
+	m.Publish(&m.Writer)
+	return result
+}
+
+// advise returns the answer to an operation that must succeed.
+func (m *machine) advise(action raftlog.AdvisoryAction, h raftlog.AdvisoryHolder, lock raftlog.AdvisoryLock) int64 {
+	result := m.apply(action, h, lock)
+	if result.Status != raftlog.Applied {
+		m.t.Fatal(result.Err)
+	}
+	return result.Statements[0].Changed
+}
+
+func client(n int64) raftlog.AdvisoryHolder {
+	return raftlog.AdvisoryHolder{Node: "n1", Run: 1, Session: n}
+}
+
+func exclusive(key int64) raftlog.AdvisoryLock { return raftlog.AdvisoryLock{Key: key} }
 
 // TestDeadlocksAreThose compares the refusal of waiters with a plain search for
 // circles, over random histories of a few clients and keys.
@@ -20,14 +69,14 @@ func TestDeadlocksAreThose(t *testing.T) {
 
 func testDeadlocks(t *testing.T, format raftlog.Version) {
 	m := newMachine(t)
-	m.format = format
+	m.Format = format
 	queues := format < raftlog.Version6
 	r := rand.New(rand.NewPCG(1, 2))
 	refused, queued := 0, 0
 	for range 3000 {
 		c := client(int64(r.IntN(7) + 1))
 		lock := raftlog.AdvisoryLock{Key: int64(r.IntN(3)), Shared: r.IntN(2) == 0}
-		if w := waitsFor(m.AdvisoryLocks(), c); w != nil { // a client that waits can only give up
+		if w := waitsFor(m.Locks(), c); w != nil { // a client that waits can only give up
 			if r.IntN(4) == 0 {
 				m.advise(raftlog.AdvisoryRelease, c, w.Lock)
 			}
@@ -37,12 +86,12 @@ func testDeadlocks(t *testing.T, format raftlog.Version) {
 			m.advise(raftlog.AdvisoryRelease, c, lock)
 			continue
 		}
-		before := m.AdvisoryLocks()
-		result := m.apply(advisoryEntry(raftlog.AdvisoryWait, c, lock))[0]
+		before := m.Locks()
+		result := m.apply(raftlog.AdvisoryWait, c, lock)
 		switch {
 		case result.Status == raftlog.Failed && result.Err.Code == pgerr.DeadlockDetected:
 			refused++
-			row := AdvisoryRow{ID: 1 << 40, Holder: c, Lock: lock, place: 1}
+			row := Row{ID: 1 << 40, Holder: c, Lock: lock, place: 1}
 			for _, o := range before {
 				if o.Holder == c && o.Lock.Key == lock.Key {
 					row.place = 0
@@ -55,7 +104,7 @@ func testDeadlocks(t *testing.T, format raftlog.Version) {
 			t.Fatalf("%v %v", result.Status, result.Err)
 		case result.Statements[0].Changed == raftlog.AdvisoryQueued:
 			queued++
-			if inCircle(m.AdvisoryLocks(), c, queues) {
+			if inCircle(m.Locks(), c, queues) {
 				t.Fatalf("waits for ever: %v asks for %v among %v", c, lock, before)
 			}
 		}
@@ -65,7 +114,7 @@ func testDeadlocks(t *testing.T, format raftlog.Version) {
 	}
 }
 
-func waitsFor(rows []AdvisoryRow, c raftlog.AdvisoryHolder) *AdvisoryRow {
+func waitsFor(rows []Row, c raftlog.AdvisoryHolder) *Row {
 	for i := range rows {
 		if rows[i].Holder == c && !rows[i].Granted {
 			return &rows[i]
@@ -75,8 +124,8 @@ func waitsFor(rows []AdvisoryRow, c raftlog.AdvisoryHolder) *AdvisoryRow {
 }
 
 // inCircle tells whether c waits, directly or not, for itself. Without queues only waits for holders count.
-func inCircle(rows []AdvisoryRow, c raftlog.AdvisoryHolder, queues bool) bool {
-	slices.SortFunc(rows, func(a, b AdvisoryRow) int {
+func inCircle(rows []Row, c raftlog.AdvisoryHolder, queues bool) bool {
+	slices.SortFunc(rows, func(a, b Row) int {
 		if a.Granted != b.Granted {
 			return map[bool]int{true: -1, false: 1}[a.Granted]
 		}
@@ -121,8 +170,8 @@ func TestLongQueue(t *testing.T) {
 			t.Fatalf("client %d released %d locks", i+1, n)
 		}
 	}
-	if got := m.locks(); got != "" {
-		t.Errorf("locks %s", got)
+	if got, err := m.Rows(); got != nil || err != nil {
+		t.Errorf("locks %v, %v", got, err)
 	}
 }
 
@@ -130,13 +179,13 @@ func TestLongQueue(t *testing.T) {
 // it had, and wakes who waited.
 func TestAdvisoryViewReplaced(t *testing.T) {
 	var told []raftlog.AdvisoryHolder
-	v := advisoryView{waiting: map[advisoryID]chan struct{}{}, ended: func(h raftlog.AdvisoryHolder) { told = append(told, h) }}
-	kept := AdvisoryRow{ID: 1, Holder: client(1), Lock: exclusive(1), Granted: true}
-	lost := AdvisoryRow{ID: 2, Holder: client(2), Lock: exclusive(2)}
-	v.replace([]AdvisoryRow{kept, lost})
+	v := View{waiting: map[rowID]chan struct{}{}, ended: func(h raftlog.AdvisoryHolder) { told = append(told, h) }}
+	kept := Row{ID: 1, Holder: client(1), Lock: exclusive(1), Granted: true}
+	lost := Row{ID: 2, Holder: client(2), Lock: exclusive(2)}
+	v.Replace([]Row{kept, lost})
 	woken := make(chan struct{})
-	v.waiting[advisoryID{lost.Holder, lost.Lock}] = woken
-	v.replace([]AdvisoryRow{kept})
+	v.waiting[rowID{lost.Holder, lost.Lock}] = woken
+	v.Replace([]Row{kept})
 	if len(told) != 1 || told[0] != lost.Holder {
 		t.Errorf("told %v", told)
 	}

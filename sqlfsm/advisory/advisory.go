@@ -1,12 +1,5 @@
-package sqlfsm
-
-import (
-	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
-	"polyreme/sqlfsm/sqlite"
-)
-
+// Package advisory is the part of the state machine that keeps advisory locks. A Writer applies their operations, and a View shows the result.
+//
 // Advisory locks are rows of polyreme_advisory: one for each holder, key and
 // mode. The rows of a key stand in the order of waiting, place and id: those who
 // have it, and then its queue, as in PostgreSQL (src/backend/storage/lmgr/proc.c).
@@ -24,7 +17,17 @@ import (
 // PostgreSQL finds the same one after deadlock_timeout. With raftlog.AdvisoryOvertaking that is
 // only for a circle of holders. One that goes through the order of a queue is
 // opened later, by letting a waiter go first (AdvisoryOvertake).
-const advisoryTables = `
+package advisory
+
+import (
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// Tables is the SQL that gives a file their table.
+const Tables = `
 CREATE TABLE IF NOT EXISTS polyreme_advisory(
   id INTEGER PRIMARY KEY,
   node TEXT NOT NULL,
@@ -43,11 +46,11 @@ CREATE INDEX IF NOT EXISTS polyreme_advisory_holder ON polyreme_advisory(node, r
 CREATE INDEX IF NOT EXISTS polyreme_advisory_waiting ON polyreme_advisory(id) WHERE waiting = 1;
 `
 
-// advisoryLocksMax bounds the rows: all locks of the cluster.
-const advisoryLocksMax = 1 << 17
+// locksMax bounds the rows: all locks of the cluster.
+const locksMax = 1 << 17
 
-// AdvisoryRow is a lock that somebody has or waits for.
-type AdvisoryRow struct {
+// Row is a lock that somebody has or waits for.
+type Row struct {
 	ID      int64 // in the order of asking
 	Holder  raftlog.AdvisoryHolder
 	PID     int64
@@ -58,7 +61,7 @@ type AdvisoryRow struct {
 	place int64
 }
 
-const advisoryColumns = "id, node, run, session, pid, key, pair, shared, waiting, place, asked"
+const columns = "id, node, run, session, pid, key, pair, shared, waiting, place, asked"
 
 // The conditions under which rows are read.
 const (
@@ -66,43 +69,46 @@ const (
 	ofHolder = "WHERE node = ?1 AND run = ?2 AND session = ?3 "
 )
 
-// advisory applies operations on advisory locks. It belongs to the applier.
-type advisory struct {
+// Writer applies operations on advisory locks. It belongs to the applier.
+type Writer struct {
 	conn     *sqlite.Conn
 	count    int64           // rows of the table
-	database uint32          // for messages
-	format   raftlog.Version // of the entry that is applied
-	changes  advisoryChanges
+	Database uint32          // as entries name it
+	Format   raftlog.Version // of the entry that is applied
+	changes  changes
 }
 
-// advisoryChanges are what a group of entries did, for advisoryView.
-type advisoryChanges struct {
-	rows  []advisoryChange // in order
+// changes are what a group of entries did, for View.
+type changes struct {
+	rows  []change // in order
 	ended []raftlog.AdvisoryHolder
 }
 
-type advisoryChange struct {
-	row  AdvisoryRow
+type change struct {
+	row  Row
 	gone bool
 }
 
-func (c *advisoryChanges) reset() { c.rows, c.ended = nil, nil }
+// Begin starts a group of entries.
+func (d *Writer) Begin() { d.changes = changes{} }
 
-// load counts the rows in the file.
-func (d *advisory) load(conn *sqlite.Conn) (err error) {
+func failed(err *pgerr.Error) raftlog.Result { return raftlog.Result{Status: raftlog.Failed, Err: err} }
+
+// Load counts the rows in the file.
+func (d *Writer) Load(conn *sqlite.Conn) (err error) {
 	d.conn = conn
 	d.count, err = conn.QueryInt64("SELECT count(*) FROM polyreme_advisory")
 	return err
 }
 
-// guarded takes the guard off a transaction's operations; the result is not nil
+// Guarded takes the guard off a transaction's operations; the result is not nil
 // where it refuses.
-func (d *advisory) guarded(e *raftlog.Entry) (*raftlog.Result, error) {
+func (d *Writer) Guarded(e *raftlog.Entry) (*raftlog.Result, error) {
 	last := len(e.Operations) - 1
 	if last < 0 || e.Operations[last].Kind != raftlog.OpAdvisory {
 		return nil, nil
 	}
-	r, err := d.apply(&raftlog.Entry{Operations: e.Operations[last:]})
+	r, err := d.Apply(&raftlog.Entry{Operations: e.Operations[last:]})
 	if err != nil || r.Status != raftlog.Applied {
 		return &r, err
 	}
@@ -111,23 +117,23 @@ func (d *advisory) guarded(e *raftlog.Entry) (*raftlog.Result, error) {
 }
 
 // holds tells whether a holder has any lock.
-func (d *advisory) holds(h raftlog.AdvisoryHolder) (bool, error) {
+func (d *Writer) holds(h raftlog.AdvisoryHolder) (bool, error) {
 	rows, err := d.query(ofHolder+"AND waiting = 0 ORDER BY id LIMIT 1",
 		types.TextValue(h.Node), types.IntValue(h.Run), types.IntValue(h.Session))
 	return len(rows) > 0, err
 }
 
 // held returns what a holder has, or waits for, of a lock's key.
-func (d *advisory) held(h raftlog.AdvisoryHolder, l raftlog.AdvisoryLock) ([]AdvisoryRow, error) {
+func (d *Writer) held(h raftlog.AdvisoryHolder, l raftlog.AdvisoryLock) ([]Row, error) {
 	return d.query(ofHolder+"AND key = ?4 AND pair = ?5 ORDER BY id", types.TextValue(h.Node), types.IntValue(h.Run),
 		types.IntValue(h.Session), types.IntValue(l.Key), keySpace(l))
 }
 
-// apply carries out the operation of an entry.
-func (d *advisory) apply(e *raftlog.Entry) (raftlog.Result, error) {
+// Apply carries out the operation of an entry.
+func (d *Writer) Apply(e *raftlog.Entry) (raftlog.Result, error) {
 	a, ok := raftlog.ParseAdvisory(e.Operations[0].Params)
-	if !ok || a.Action == raftlog.AdvisoryOvertake && !d.format.Has(raftlog.AdvisoryOvertaking) {
-		return failed(0, pgerr.New(pgerr.ProtocolViolation, "operation on advisory locks not understood")), nil
+	if !ok || a.Action == raftlog.AdvisoryOvertake && !d.Format.Has(raftlog.AdvisoryOvertaking) {
+		return failed(pgerr.New(pgerr.ProtocolViolation, "operation on advisory locks not understood")), nil
 	}
 	var answer int64
 	var err error
@@ -135,28 +141,28 @@ func (d *advisory) apply(e *raftlog.Entry) (raftlog.Result, error) {
 	case raftlog.AdvisoryTry, raftlog.AdvisoryWait:
 		var refused *pgerr.Error
 		if answer, refused, err = d.take(&a, e.Moment.Time); refused != nil {
-			return failed(0, refused), err
+			return failed(refused), err
 		}
 	case raftlog.AdvisoryRelease:
 		answer, err = d.release(&a)
 	case raftlog.AdvisoryOvertake:
 		err = d.overtake(a.Holder, a.Locks[0])
 	case raftlog.AdvisoryEnd:
-		answer, err = d.end(a.Holder)
+		answer, err = d.End(a.Holder)
 	case raftlog.AdvisoryGuard:
 		if holds, err := d.holds(a.Holder); err != nil || !holds {
-			return failed(0, ErrAdvisoryLost), err
+			return failed(ErrLost), err
 		}
 	}
 	return raftlog.Result{Status: raftlog.Applied, Statements: []raftlog.StatementResult{{Changed: answer}}}, err
 }
 
 // take grants a lock, queues for it or refuses it.
-func (d *advisory) take(a *raftlog.Advisory, now int64) (answer int64, refused *pgerr.Error, err error) {
-	row := AdvisoryRow{Holder: a.Holder, PID: a.PID, Lock: a.Locks[0], Asked: now, place: 1}
+func (d *Writer) take(a *raftlog.Advisory, now int64) (answer int64, refused *pgerr.Error, err error) {
+	row := Row{Holder: a.Holder, PID: a.PID, Lock: a.Locks[0], Asked: now, place: 1}
 	if a.Holds {
 		if holds, err := d.holds(a.Holder); err != nil || !holds {
-			return 0, ErrAdvisoryLost, err
+			return 0, ErrLost, err
 		}
 	}
 	own, err := d.held(row.Holder, row.Lock)
@@ -178,9 +184,9 @@ func (d *advisory) take(a *raftlog.Advisory, now int64) (answer int64, refused *
 	if !row.Granted && !wait {
 		return raftlog.AdvisoryRefused, nil, nil
 	}
-	if d.count >= advisoryLocksMax {
+	if d.count >= locksMax {
 		return 0, pgerr.New(pgerr.OutOfMemory, "out of shared memory").
-			WithDetail("The cluster keeps at most %d advisory locks.", advisoryLocksMax), nil
+			WithDetail("The cluster keeps at most %d advisory locks.", locksMax), nil
 	}
 	if !row.Granted {
 		if refused, err := d.deadlock(&row); refused != nil || err != nil {
@@ -192,9 +198,9 @@ func (d *advisory) take(a *raftlog.Advisory, now int64) (answer int64, refused *
 
 // isFree tells whether nobody has what conflicts with row, and whether nobody
 // waits for it.
-func (d *advisory) isFree(row *AdvisoryRow) (free, first bool, err error) {
+func (d *Writer) isFree(row *Row) (free, first bool, err error) {
 	free, first = true, true
-	err = d.each(ofKey, func(o AdvisoryRow) bool {
+	err = d.each(ofKey, func(o Row) bool {
 		if o.Holder == row.Holder || !conflicts(o.Lock, row.Lock) {
 			return true
 		}
@@ -244,7 +250,7 @@ func lockOf(key, space int64, shared bool) raftlog.AdvisoryLock {
 func conflicts(a, b raftlog.AdvisoryLock) bool { return !a.Shared || !b.Shared }
 
 // release gives locks back, or leaves their queues.
-func (d *advisory) release(a *raftlog.Advisory) (int64, error) {
+func (d *Writer) release(a *raftlog.Advisory) (int64, error) {
 	var n int64
 	for _, l := range a.Locks {
 		rows, err := d.held(a.Holder, l)
@@ -267,7 +273,7 @@ func (d *advisory) release(a *raftlog.Advisory) (int64, error) {
 }
 
 // overtake puts a waiter before all others of its queue.
-func (d *advisory) overtake(h raftlog.AdvisoryHolder, l raftlog.AdvisoryLock) error {
+func (d *Writer) overtake(h raftlog.AdvisoryHolder, l raftlog.AdvisoryLock) error {
 	rows, err := d.held(h, l)
 	if err != nil {
 		return err
@@ -277,7 +283,7 @@ func (d *advisory) overtake(h raftlog.AdvisoryHolder, l raftlog.AdvisoryLock) er
 			continue
 		}
 		row.place = -1
-		d.changes.rows = append(d.changes.rows, advisoryChange{row: row})
+		d.changes.rows = append(d.changes.rows, change{row: row})
 		if err := d.conn.Run("UPDATE polyreme_advisory SET place = ?2 WHERE id = ?1", types.IntValue(row.ID), types.IntValue(row.place)); err != nil {
 			return err
 		}
@@ -285,8 +291,8 @@ func (d *advisory) overtake(h raftlog.AdvisoryHolder, l raftlog.AdvisoryLock) er
 	return d.wake(l)
 }
 
-// end releases everything of a holder, of a run of a node or of a node.
-func (d *advisory) end(h raftlog.AdvisoryHolder) (int64, error) {
+// End releases everything of a holder, of a run of a node or of a node.
+func (d *Writer) End(h raftlog.AdvisoryHolder) (int64, error) {
 	rows, err := d.query("WHERE node = ?1 AND (?2 = 0 OR run = ?2) AND (?3 = 0 OR session = ?3) ORDER BY id",
 		types.TextValue(h.Node), types.IntValue(h.Run), types.IntValue(h.Session))
 	if err != nil {
@@ -307,10 +313,10 @@ func (d *advisory) end(h raftlog.AdvisoryHolder) (int64, error) {
 }
 
 // wake grants the lock to those at the head of its queue.
-func (d *advisory) wake(l raftlog.AdvisoryLock) error {
-	var rows []AdvisoryRow
+func (d *Writer) wake(l raftlog.AdvisoryLock) error {
+	var rows []Row
 	var grants []int
-	err := d.each(ofKey, func(row AdvisoryRow) bool {
+	err := d.each(ofKey, func(row Row) bool {
 		i := len(rows)
 		rows = append(rows, row)
 		switch {
@@ -330,13 +336,13 @@ func (d *advisory) wake(l raftlog.AdvisoryLock) error {
 		if err := d.conn.Run("UPDATE polyreme_advisory SET waiting = 0 WHERE id = ?1", types.IntValue(rows[i].ID)); err != nil {
 			return err
 		}
-		d.changes.rows = append(d.changes.rows, advisoryChange{row: rows[i]})
+		d.changes.rows = append(d.changes.rows, change{row: rows[i]})
 	}
 	return nil
 }
 
 // blocked tells whether waiter i of a key has to go on waiting.
-func blocked(rows []AdvisoryRow, i int) bool {
+func blocked(rows []Row, i int) bool {
 	for j := range i {
 		if blocks(&rows[j], &rows[i]) {
 			return true
@@ -346,10 +352,10 @@ func blocked(rows []AdvisoryRow, i int) bool {
 }
 
 // blocks tells whether a waiter waits for a row before its own.
-func blocks(row, w *AdvisoryRow) bool { return row.Holder != w.Holder && conflicts(row.Lock, w.Lock) }
+func blocks(row, w *Row) bool { return row.Holder != w.Holder && conflicts(row.Lock, w.Lock) }
 
-func (d *advisory) query(where string, params ...types.Value) (rows []AdvisoryRow, err error) {
-	err = d.each(where, func(row AdvisoryRow) bool {
+func (d *Writer) query(where string, params ...types.Value) (rows []Row, err error) {
+	err = d.each(where, func(row Row) bool {
 		rows = append(rows, row)
 		return true
 	}, params...)
@@ -357,8 +363,8 @@ func (d *advisory) query(where string, params ...types.Value) (rows []AdvisoryRo
 }
 
 // each reads rows for as long as visit wants more.
-func (d *advisory) each(where string, visit func(AdvisoryRow) bool, params ...types.Value) error {
-	s, err := d.conn.Prepare("SELECT " + advisoryColumns + " FROM polyreme_advisory " + where)
+func (d *Writer) each(where string, visit func(Row) bool, params ...types.Value) error {
+	s, err := d.conn.Prepare("SELECT " + columns + " FROM polyreme_advisory " + where)
 	if err != nil {
 		return err
 	}
@@ -373,7 +379,7 @@ func (d *advisory) each(where string, visit func(AdvisoryRow) bool, params ...ty
 		if err != nil || !more {
 			return err
 		}
-		row := AdvisoryRow{
+		row := Row{
 			ID:     s.ColumnInt64(0),
 			Holder: raftlog.AdvisoryHolder{Node: string(s.ColumnBytes(1)), Run: s.ColumnInt64(2), Session: s.ColumnInt64(3)},
 			PID:    s.ColumnInt64(4),
@@ -387,7 +393,15 @@ func (d *advisory) each(where string, visit func(AdvisoryRow) bool, params ...ty
 	}
 }
 
-func (d *advisory) insert(row *AdvisoryRow) error {
+// Give grants a lock whoever else has it.
+func (d *Writer) Give(h raftlog.AdvisoryHolder, l raftlog.AdvisoryLock, now int64) error {
+	return d.insert(&Row{Holder: h, Lock: l, Granted: true, Asked: now, place: 1})
+}
+
+// Rows returns all locks of the file.
+func (d *Writer) Rows() ([]Row, error) { return d.query("ORDER BY id") }
+
+func (d *Writer) insert(row *Row) error {
 	last, err := d.conn.QueryInt64("SELECT coalesce(max(id), 0) FROM polyreme_advisory")
 	if err != nil {
 		return err
@@ -395,15 +409,15 @@ func (d *advisory) insert(row *AdvisoryRow) error {
 	row.ID = last + 1
 	h, l := row.Holder, row.Lock
 	d.count++
-	d.changes.rows = append(d.changes.rows, advisoryChange{row: *row})
-	return d.conn.Run("INSERT INTO polyreme_advisory("+advisoryColumns+") VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)",
+	d.changes.rows = append(d.changes.rows, change{row: *row})
+	return d.conn.Run("INSERT INTO polyreme_advisory("+columns+") VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)",
 		types.IntValue(row.ID), types.TextValue(h.Node), types.IntValue(h.Run), types.IntValue(h.Session), types.IntValue(row.PID),
 		types.IntValue(l.Key), keySpace(l), types.BoolValue(l.Shared), types.BoolValue(!row.Granted),
 		types.IntValue(row.place), types.IntValue(row.Asked))
 }
 
-func (d *advisory) remove(row *AdvisoryRow) error {
+func (d *Writer) remove(row *Row) error {
 	d.count--
-	d.changes.rows = append(d.changes.rows, advisoryChange{row: *row, gone: true})
+	d.changes.rows = append(d.changes.rows, change{row: *row, gone: true})
 	return d.conn.Run("DELETE FROM polyreme_advisory WHERE id = ?1", types.IntValue(row.ID))
 }

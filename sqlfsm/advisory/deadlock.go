@@ -1,6 +1,7 @@
-package sqlfsm
+package advisory
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -16,34 +17,34 @@ import (
 // all before it. Of a queue that an exclusive waiter was followed through, the
 // waiters before it lead nowhere that it does not lead itself, but to the start.
 type deadlock struct {
-	locks   *advisory
+	locks   *Writer
 	start   raftlog.AdvisoryHolder
-	waiting map[raftlog.AdvisoryHolder]*AdvisoryRow // read by key, never in its order
-	queues  map[advisoryKey]*lockQueue
+	waiting map[raftlog.AdvisoryHolder]*Row // read by key, never in its order
+	queues  map[lockKey]*lockQueue
 	seen    map[raftlog.AdvisoryHolder]bool
 }
 
-// advisoryKey is what locks of both modes have in common.
-type advisoryKey struct {
+// lockKey is what locks of both modes have in common.
+type lockKey struct {
 	key   int64
 	space int64
 }
 
 // lockQueue is a key's rows in their order.
 type lockQueue struct {
-	rows     []AdvisoryRow
+	rows     []Row
 	starts   []int // rows of the start
 	followed int   // an exclusive waiter was followed to all rows before this one
 }
 
 // deadlock returns the error for a waiter whose waiting would never end, or nil.
-func (d *advisory) deadlock(w *AdvisoryRow) (*pgerr.Error, error) {
+func (d *Writer) deadlock(w *Row) (*pgerr.Error, error) {
 	if holds, err := d.holds(w.Holder); err != nil || !holds {
 		return nil, err // nobody waits for it
 	}
 	k := &deadlock{
-		locks: d, start: w.Holder, waiting: map[raftlog.AdvisoryHolder]*AdvisoryRow{},
-		queues: map[advisoryKey]*lockQueue{}, seen: map[raftlog.AdvisoryHolder]bool{},
+		locks: d, start: w.Holder, waiting: map[raftlog.AdvisoryHolder]*Row{},
+		queues: map[lockKey]*lockQueue{}, seen: map[raftlog.AdvisoryHolder]bool{},
 	}
 	rows, err := d.query("WHERE waiting = 1 ORDER BY id")
 	if err != nil {
@@ -62,7 +63,7 @@ func (d *advisory) deadlock(w *AdvisoryRow) (*pgerr.Error, error) {
 
 // follow goes from a waiter to those it waits for until it meets the start, and
 // says who waits for whom on the way; nil when it never does.
-func (k *deadlock) follow(w *AdvisoryRow) ([]string, error) {
+func (k *deadlock) follow(w *Row) ([]string, error) {
 	q, err := k.queue(w.Lock)
 	if err != nil {
 		return nil, err
@@ -79,7 +80,7 @@ func (k *deadlock) follow(w *AdvisoryRow) ([]string, error) {
 	}
 	for j := first; j < at; j++ {
 		r := &q.rows[j]
-		if !blocks(r, w) || k.seen[r.Holder] || !r.Granted && k.locks.format.Has(raftlog.AdvisoryOvertaking) {
+		if !blocks(r, w) || k.seen[r.Holder] || !r.Granted && k.locks.Format.Has(raftlog.AdvisoryOvertaking) {
 			continue
 		}
 		k.seen[r.Holder] = true
@@ -96,7 +97,7 @@ func (k *deadlock) follow(w *AdvisoryRow) ([]string, error) {
 
 // queue returns the rows of a lock's key, which it reads once.
 func (k *deadlock) queue(l raftlog.AdvisoryLock) (*lockQueue, error) {
-	key := advisoryKey{l.Key, keySpace(l).Int64()}
+	key := lockKey{l.Key, keySpace(l).Int64()}
 	if q := k.queues[key]; q != nil {
 		return q, nil
 	}
@@ -112,7 +113,7 @@ func (k *deadlock) queue(l raftlog.AdvisoryLock) (*lockQueue, error) {
 }
 
 // place is the number of rows before w, which may not be among them yet.
-func (q *lockQueue) place(w *AdvisoryRow) int {
+func (q *lockQueue) place(w *Row) int {
 	for j := range q.rows {
 		if r := &q.rows[j]; r.ID == w.ID || w.ID == 0 && !r.Granted && r.place > w.place {
 			return j
@@ -122,10 +123,10 @@ func (q *lockQueue) place(w *AdvisoryRow) int {
 }
 
 // waitLine says in PostgreSQL's words that w waits for r.
-func (k *deadlock) waitLine(w, r *AdvisoryRow) string {
+func (k *deadlock) waitLine(w, r *Row) string {
 	class, object, sub := w.Lock.Parts()
 	return fmt.Sprintf("Process %d waits for %s on advisory lock [%d,%d,%d,%d]; blocked by process %d.",
-		w.PID, w.Lock.Mode(), k.locks.database, class, object, sub, r.PID)
+		w.PID, w.Lock.Mode(), cmp.Or(k.locks.Database, firstDatabaseOID), class, object, sub, r.PID)
 }
 
 // firstDatabaseOID is what clients are told of the database that entries call 0.
