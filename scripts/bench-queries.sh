@@ -10,7 +10,11 @@ pg_dump -a "$theirs" | sql "$ours" -f $data/schema.sql -f - -c ANALYZE >/dev/nul
 
 # compare TITLE LIST WORKERS [COUNT] times the statements of a list, or so many of its first.
 compare() {
-  [ "$2" = writes ] && timed=undone from=0 || timed=milliseconds from=7
+  case $2 in
+  writes) timed=undone from=0 ;;
+  commits) timed=committed from=0 ;;
+  *) timed=milliseconds from=7 ;;
+  esac
   export PGOPTIONS="-c max_parallel_workers_per_gather=$3"
   grep -v '^--' "$data/$2.sql" | sed -n "1,${4:-\$}p" | while read -r query; do
     echo "$($timed "$ours" a) $($timed "$theirs" b) ${query:from:60}"
@@ -27,4 +31,5 @@ else
   compare "queries, two workers" queries 2
   compare lookups lookups 0
   compare writes writes 0
+  compare "writes with COMMIT" commits 0
 fi

@@ -19,4 +19,12 @@ undone() {
   sql "$1" -o "$dir/$2" -v QUIET=off "${once[@]}" "${once[@]}" "${once[@]}" | grep ^Time: | least
 }
 
+# committed is the same for a write that commits, on new tables each time.
+committed() {
+  for _ in 1 2 3; do
+    sql "$1" -f $data/stock.sql
+    sql "$1" -o "$dir/$2" -v QUIET=off -c '\timing on' -c "$query"
+  done | grep ^Time: | least
+}
+
 least() { awk '{ print $2 }' | sort -n | sed -n 1p; }
