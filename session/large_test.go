@@ -60,6 +60,28 @@ func TestLargeTransactionsHaveShortEntries(t *testing.T) {
 	})
 }
 
+// The indexes of a replaced table lose the entries of just the rows that are gone.
+func TestIndexesAfterALargeDelete(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		replaced := duringPieces(c, func() {})
+		for _, more := range []string{
+			"SELECT", "SAVEPOINT s; DELETE FROM d WHERE id < 0; ROLLBACK TO s", "UPDATE d SET m = 0 WHERE id > 0", "UPDATE d SET n = 1 WHERE id = 1",
+		} {
+			must(t, conn, `DROP TABLE IF EXISTS d; CREATE TABLE d (id int PRIMARY KEY, n int, m int); CREATE INDEX ON d (n); CREATE INDEX ON d (abs(n)) WHERE id > -9;
+				INSERT INTO d SELECT g, g % 50, g FROM generate_series(-999, 999) g`)
+			replaced.Store(0)
+			must(t, conn, "BEGIN; DELETE FROM d WHERE id % 3 = 0; "+more+"; COMMIT; SET enable_seqscan = off")
+			for _, where := range []string{"n > -99", "abs(n) >= 0 AND id > -9"} {
+				const sums = "SELECT (count(*), sum(id * n)) FROM "
+				sqltest.Expect(t, conn, sums+"d WHERE "+where, sqltest.Run(conn, sums+"(TABLE d OFFSET 0) d WHERE "+where))
+			}
+			if replaced.Load() != 1 {
+				t.Errorf("with %s the table was not replaced", more)
+			}
+		}
+	})
+}
+
 // While a table is on its way others read it as it was, and write. Only their COMMIT waits, and nothing is lost.
 func TestOthersBesideAReplacedTable(t *testing.T) {
 	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {

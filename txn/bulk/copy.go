@@ -10,6 +10,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/writebuffer"
 )
 
 // Copy is a table that goes ahead whole.
@@ -20,9 +21,32 @@ type Copy struct {
 	Definitions map[string]string
 	// Trees show its rows under their lasting rowids.
 	Trees storage.Snapshot
-	// Unchanged are those of the indexes that are as in Stored. Their keys need not be computed and sorted.
+	// Unchanged are those of the indexes that are as in Stored, but for the entries of deleted rows. Their keys need not be computed and sorted.
 	Unchanged []*descriptor.Index
 	Stored    storage.Snapshot
+	deleted   rowSet
+}
+
+// rowSet has a bit for each of some rowids, in groups of 64.
+type rowSet map[int64]uint64
+
+// rowGroupsMax bounds a rowSet to about 10 MB.
+const rowGroupsMax = 1 << 18
+
+func (s rowSet) has(rowid int64) bool { return s[rowid>>6]>>(rowid&63)&1 != 0 }
+func (s rowSet) add(rowid int64)      { s[rowid>>6] |= 1 << (rowid & 63) }
+
+// listDeleted finds the deleted rows among the versions of the table before some place. If these rows are too many, all keys have to be sorted after all.
+func (c *Copy) listDeleted(rows *writebuffer.Table, end writebuffer.Seq) error {
+	c.deleted = rowSet{}
+	return rows.Scan(0, end, func(v *writebuffer.Version) error {
+		if len(c.deleted) == rowGroupsMax {
+			c.Unchanged = nil
+		} else if v.Deleted() {
+			c.deleted.add(v.RowID)
+		}
+		return nil
+	})
 }
 
 // AddCopies keeps the records of some tables and of their indexes, and returns the replacement that they are for, without its build. env computes
@@ -90,6 +114,8 @@ func (c Copy) listStored(l *Lister, index *storage.Tree, env *builtin.Env) error
 	for ; more; more, err = entries.Step(false) {
 		if err := cmp.Or(env.Meter().Charge(entryWork), entries.Keys(record)); err != nil {
 			return err
+		} else if c.deleted.has(record[len(index.Keys)].Int64()) {
+			continue
 		}
 		if err := l.Add(0, record...); err != nil {
 			return err

@@ -114,9 +114,14 @@ func (s Survey) Copy(cat *catalog.Catalog, table *catalog.Relation, newest *sqlf
 			if err != nil {
 				return c, err
 			}
-			if c.Indexes = append(c.Indexes, index); s.Changes.LeavesIndex(index) {
+			if c.Indexes = append(c.Indexes, index); s.Changes.OnlyThins(index) {
 				c.Unchanged, c.Stored = append(c.Unchanged, index), writebuffer.Stored(trees)
 			}
+		}
+	}
+	if rows := s.Changes.Table(table); rows != nil && slices.ContainsFunc(c.Unchanged, func(i *descriptor.Index) bool { return !s.Changes.LeavesIndex(i) }) {
+		if err := c.listDeleted(rows, s.Changes.Rows.End()); err != nil {
+			return c, err
 		}
 	}
 	c.Definitions, err = s.definitions(newest, table)

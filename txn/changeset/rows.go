@@ -301,11 +301,23 @@ func (s *Set) Hashed(v *writebuffer.Version) []string {
 }
 
 // LeavesIndex tells whether a stored index is right for its table after all changes.
-func (s *Set) LeavesIndex(index *descriptor.Index) bool {
+func (s *Set) LeavesIndex(index *descriptor.Index) bool { return s.keepsEntries(index, false) }
+
+// OnlyThins is LeavesIndex, except that a b-tree may have entries of deleted rows.
+func (s *Set) OnlyThins(index *descriptor.Index) bool {
+	return s.keepsEntries(index, !index.Tree.Inverted)
+}
+
+func (s *Set) keepsEntries(index *descriptor.Index, mayDelete bool) bool {
 	table := index.Search.Table
 	touches := func(k kind) bool {
-		return k.change != nil && k.change.Relation == table.Relation.OID && (k.change.Action != raftlog.Update ||
-			slices.ContainsFunc(index.Reads, func(field int) bool { return slices.Contains(k.change.New, table.Names[field]) }))
+		switch {
+		case k.change == nil || k.change.Relation != table.Relation.OID:
+			return false
+		case k.change.Action == raftlog.Delete:
+			return !mayDelete || k.change.Moves
+		}
+		return k.change.Action != raftlog.Update || slices.ContainsFunc(index.Reads, func(field int) bool { return slices.Contains(k.change.New, table.Names[field]) })
 	}
 	return !s.Table(table.Relation).Created() && s.Definition(index.Tree.Name) == "" && !slices.ContainsFunc(s.kinds, touches)
 }
