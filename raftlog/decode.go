@@ -230,8 +230,15 @@ func (d *Decoder) intern(b []byte) string {
 func DecodeValues(b []byte, dst []types.Value) ([]byte, error) {
 	r := reader{b: b}
 	for i := range dst {
-		dst[i] = r.value()
+		r.valueInto(&dst[i])
 	}
+	return r.b, r.err
+}
+
+// DecodeValue is DecodeValues for one value.
+func DecodeValue(b []byte, dst *types.Value) ([]byte, error) {
+	r := reader{b: b}
+	r.valueInto(dst)
 	return r.b, r.err
 }
 
@@ -337,24 +344,26 @@ func (r *reader) bytes() []byte {
 	return r.take(int(n))
 }
 
-func (r *reader) value() types.Value {
-	switch types.Kind(r.byte()) {
+func (r *reader) value() (v types.Value) {
+	r.valueInto(&v)
+	return v
+}
+
+func (r *reader) valueInto(v *types.Value) {
+	switch kind := types.Kind(r.byte()); kind {
 	case types.Null:
-		return types.Value{}
+		v.Set(kind, 0, nil)
 	case types.Int:
-		return types.IntValue(r.varint())
+		v.Set(kind, r.varint(), nil)
 	case types.Float:
 		if b := r.take(8); b != nil {
-			return types.FloatValue(math.Float64frombits(binary.LittleEndian.Uint64(b)))
+			*v = types.FloatValue(math.Float64frombits(binary.LittleEndian.Uint64(b)))
 		}
-	case types.Text:
-		return types.TextBytes(r.bytes())
-	case types.Blob:
-		return types.BlobValue(r.bytes())
+	case types.Text, types.Blob:
+		v.Set(kind, 0, r.bytes())
 	default:
 		r.fail("value kind")
 	}
-	return types.Value{}
 }
 
 // Address is as much of an entry as tells where it goes.

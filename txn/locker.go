@@ -168,7 +168,8 @@ func (k *locking) checkTables() error {
 
 // list takes the rows of the candidates.
 func (k *locking) list() {
-	t := k.tx
+	t, n := k.tx, len(k.Candidates)
+	k.rows, k.marks, k.spans = slices.Grow(k.rows, n), slices.Grow(k.marks, n), slices.Grow(k.spans, n)
 	for _, c := range k.Candidates {
 		from := len(k.rows)
 		for n, row := range c.Rows {

@@ -165,13 +165,15 @@ func (t *Transaction) resumable(ctx context.Context, p *Portal, v view) (*result
 	return rows, nil
 }
 
-// drain gives take the rows of a query. Each is valid for the call.
+// drain gives take the rows of a query. Each is valid for the call. take may be nil.
 func drain(ctx context.Context, rows *resultset.Query, take func(row []types.Value) error) error {
 	rows.Watch(ctx)
 	defer rows.Unwatch()
 	for {
 		if more, err := rows.Next(); !more {
 			return err
+		} else if take == nil {
+			continue
 		}
 		if err := take(rows.Values()); errors.Is(err, ErrEnough) {
 			return nil

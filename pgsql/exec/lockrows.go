@@ -258,6 +258,7 @@ func (it *lockRows) readCandidates() {
 		return
 	}
 	it.stash.restore(it.r, it.Slots)
+	b.Candidates = slices.Grow(b.Candidates, min(size, int(it.given)))
 	for bytes := 0; len(b.Candidates) < size && bytes < batchBytesMax; {
 		if it.exhausted = !it.input.next(); it.exhausted {
 			return

@@ -114,12 +114,11 @@ func (r *run) runStage(s *plan.Stage, params []types.Value) error {
 	if r.stage = s; s.Part != plan.NoPart {
 		p = &txn.Portal{Plan: r.plan.OfPart(s.Part), Params: params}
 	}
-	err := r.tx.Execute(r.ctx, p, txn.Writing{Writer: r, Repeats: s.Repeats, Interleaves: s.Interleaves}, func(row []types.Value) error {
-		if !s.Shows {
-			return nil
-		}
-		return r.tx.AddRow(r.portal, &r.result.Rows, row)
-	})
+	var show func([]types.Value) error
+	if s.Shows {
+		show = func(row []types.Value) error { return r.tx.AddRow(r.portal, &r.result.Rows, row) }
+	}
+	err := r.tx.Execute(r.ctx, p, txn.Writing{Writer: r, Repeats: s.Repeats, Interleaves: s.Interleaves}, show)
 	if r.ctx.Err() == nil || err == nil {
 		err = cmp.Or(r.flush(), err) // the error of an earlier row comes first
 	}

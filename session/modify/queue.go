@@ -20,6 +20,7 @@ type queue struct {
 	unwritten  txn.Unwritten
 	waiting    []event
 	bytes      int64
+	lastRows   int // So many were written together last time.
 	tally      tablewriter.Tally
 	failure    error // of a write; the statement fails by it, whatever a function has made of it
 	failedLine int   // of COPY: the number of that row, or -1 if it is not known
@@ -42,6 +43,9 @@ func (r *run) hold(e event) error {
 	if n := len(r.waiting); n == 0 || r.waiting[n-1].RowChange != e.RowChange {
 		r.unwritten.Add(e.Relation.OID)
 	}
+	if r.waiting == nil {
+		r.waiting = make([]event, 0, r.lastRows)
+	}
 	e.order = len(r.waiting)
 	r.waiting, r.bytes = append(r.waiting, e), r.bytes+types.Footprint(e.frame)
 	if r.bytes > r.togetherBytes() || len(r.waiting) == tablewriter.RowsMax || e.Upsert != plan.NoPart && len(r.waiting) >= upsertsMax {
@@ -53,7 +57,7 @@ func (r *run) hold(e event) error {
 // flush writes the rows that wait, those of one table together.
 func (r *run) flush() error {
 	waiting := r.waiting
-	r.waiting, r.bytes = nil, 0
+	r.waiting, r.bytes, r.lastRows = nil, 0, len(waiting)
 	if tables := r.unwritten.Take(); r.failure != nil {
 		return r.failure
 	} else if len(tables) > 1 {

@@ -56,6 +56,9 @@ func (s *Spool) written() int64 {
 // Append adds a copy of a record. After an error the spool is as it was.
 func (s *Spool) Append(record []byte) (err error) {
 	before := len(s.tail)
+	if needed := len(record) + binary.MaxVarintLen32; cap(s.tail)-before < needed { // append would grow a long tail only by a quarter.
+		s.tail = append(make([]byte, 0, max(before, int(min(int64(2*before), s.memory)))+needed), s.tail...)
+	}
 	s.tail = append(binary.AppendUvarint(s.tail, uint64(len(record))), record...)
 	if int64(len(s.tail)) <= s.memory {
 		return nil

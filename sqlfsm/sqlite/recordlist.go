@@ -3,6 +3,7 @@ package sqlite
 import (
 	"encoding/binary"
 	"math"
+	"math/bits"
 	"slices"
 
 	"polyreme/pgsql/types"
@@ -60,11 +61,8 @@ func serialType(v *types.Value) uint64 {
 		if n == 0 || n == 1 {
 			return zero + uint64(n)
 		}
-		serial := uint64(1)
-		for max(n, ^n)>>(8*serialSize(serial)-1) != 0 {
-			serial++
-		}
-		return serial
+		const byWholeBytes = "\x01\x02\x03\x04\x05\x05\x06\x06" // besides the one that has the sign
+		return uint64(byWholeBytes[bits.Len64(uint64(max(n, ^n)))/8])
 	case types.Float:
 		return float
 	case types.Text:

@@ -156,6 +156,13 @@ func (d *decoder) values(into []types.Value) {
 	}
 }
 
+func (d *decoder) value(into *types.Value) {
+	var err error
+	if d.rest, err = raftlog.DecodeValue(d.rest, into); err != nil {
+		d.fail()
+	}
+}
+
 // decode is the inverse of appendTo. The fields share memory with the record.
 func (v *Version) decode(record []byte, tables []*Table) error {
 	d := decoder{rest: record}
@@ -186,9 +193,7 @@ func (v *Version) decode(record []byte, tables []*Table) error {
 		if head%2 == 1 {
 			c.value.Kind, c.long, c.place = types.Kind(d.number()), int64(d.number()), int64(d.number())
 		} else {
-			var value [1]types.Value
-			d.values(value[:])
-			c.value = value[0]
+			d.value(&c.value)
 		}
 	}
 	return d.err
