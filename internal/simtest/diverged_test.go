@@ -11,7 +11,14 @@ import (
 
 // TestDivergedNode: a node whose data are not those of the others finds out while it runs,
 // be it the leader or not, and leaves service. The others go on.
-func TestDivergedNode(t *testing.T) {
+func TestDivergedNode(t *testing.T) { diverge(t, "INSERT INTO words VALUES (1, 'right')") }
+
+// It does so too if only a key of an index differs.
+func TestDivergedIndex(t *testing.T) {
+	diverge(t, "CREATE INDEX ON words (lower(word)); COMMIT; INSERT INTO words VALUES (1, 'RIGHT')")
+}
+
+func diverge(t *testing.T, write string) {
 	for wrong := range nodes {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, t.TempDir(), nodes)
@@ -21,7 +28,7 @@ func TestDivergedNode(t *testing.T) {
 				c.start(m)
 				time.Sleep(10 * time.Second)
 			}
-			if err := c.exec(c.members[0], "CREATE TABLE words(id int PRIMARY KEY, word text); INSERT INTO words VALUES (1, 'right')"); err != nil {
+			if err := c.exec(c.members[0], "CREATE TABLE words(id int PRIMARY KEY, word text); "+write); err != nil {
 				t.Fatal(err)
 			}
 			select {
