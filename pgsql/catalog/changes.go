@@ -77,7 +77,7 @@ func (c *Catalog) with(by *changes, version uint64, nextOID uint32) *Catalog {
 	}
 	// First all that goes, so that its names are free for what comes.
 	for oid := range by.relations { // in any order: each has names of its own
-		if old := c.relations.get(oid); old != nil {
+		if old := c.relations.get(oid); old != nil && old.Index == nil { // An index goes with its table, but entries of 0.3 may name it.
 			next.removeRelation(old)
 		}
 	}

@@ -71,7 +71,7 @@ func (d *dropper) users(name string, uses func(text string) bool) {
 	var list []dependent
 	for _, r := range d.names.Catalog.Relations() {
 		switch {
-		case r.System || d.gone[r.OID] || d.going[r.OID]:
+		case r.System || r.Index != nil || d.gone[r.OID] || d.going[r.OID]:
 		case r.View != nil && uses(r.View.SQL), uses(r.Key.Expressions()):
 			list = append(list, dependent{r.OID, func() { d.depend(r, d.describe(r)+" depends on "+name) }})
 		case r.Stored() || r.Kind == catalog.KindView:
