@@ -2,6 +2,7 @@ package descriptor
 
 import (
 	"cmp"
+	"encoding/binary"
 	"slices"
 
 	"polyreme/pgsql/catalog"
@@ -25,7 +26,7 @@ type Term struct {
 	order  storage.Key
 	exact  bool // See keyPart.
 	period bool
-	// castTo is the type of the value, if the column has to be cast to it. No index serves such a term.
+	// castTo is the type of the value, if the column has to be cast to it.
 	castTo types.OID
 }
 
@@ -130,12 +131,15 @@ func (s *Search) pathBy(def *catalog.Index, tree *storage.Tree) Path {
 // equatesAs tells whether the term holds for just the values that a key of an index takes for equal.
 func (t *Term) equatesAs(key storage.Key) bool {
 	equality := func(k storage.Key) string { return expr.OrderNamed(k.Collation, t.Column.Type).ForEquality().Collation }
-	return !t.period && !t.casts() && (key.Collation == t.order.Collation || !t.exact && equality(key) == equality(t.order))
+	if t.casts() { // Several numbers may round to one float.
+		return t.castTo != types.Float4OID && t.castTo != types.Float8OID
+	}
+	return !t.period && (key.Collation == t.order.Collation || !t.exact && equality(key) == equality(t.order))
 }
 
 func (t *Term) casts() bool { return t.castTo != 0 && t.castTo != t.Column.Type }
 
-// cast converts a value of the column. One that can equal no value of the other type becomes an empty blob, as no key is.
+// cast converts a value of the column. One that can equal no value of the other type becomes a blob, as no key is. That blob has the number of a date or a time.
 func (t *Term) cast(v types.Value) types.Value {
 	key, err := types.Cast(t.Column.Type, t.castTo, -1, v, false, types.DefaultEnv())
 	back := v
@@ -143,9 +147,27 @@ func (t *Term) cast(v types.Value) types.Value {
 		back, err = types.Cast(t.castTo, t.Column.Type, -1, key, false, types.DefaultEnv())
 	}
 	if err != nil || !back.Identical(v) {
-		return types.BlobValue([]byte{})
+		return types.BlobValue(binary.BigEndian.AppendUint64(nil, uint64(v.Int64())))
 	}
 	return key
+}
+
+// castBack returns the only value of the column that can equal a key, and any value if there is none.
+func (t *Term) castBack(key types.Value) types.Value {
+	if !t.casts() {
+		return key
+	} else if key.Kind == types.Blob {
+		return types.IntValue(int64(binary.BigEndian.Uint64(key.Bytes)))
+	}
+	if v, err := types.Cast(t.castTo, t.Column.Type, -1, key, false, types.DefaultEnv()); err == nil {
+		return v
+	}
+	return types.IntValue(0)
+}
+
+// DecidedBy tells whether all rows that a path finds have the key.
+func (s *Search) DecidedBy(path *Path) bool {
+	return len(path.Values) >= len(s.Terms) && !slices.ContainsFunc(s.Terms, func(t Term) bool { return t.casts() })
 }
 
 // KeyOf returns the key by which a row is found whose columns have some values. Mostly that is the same slice.
@@ -171,7 +193,7 @@ func (s *Search) AppendPrefix(prefix []types.Value, path *Path, key []types.Valu
 	for _, at := range path.Values {
 		v := key[at]
 		if s.Terms != nil {
-			v = s.Terms[at].stored(v)
+			v = s.Terms[at].stored(s.Terms[at].castBack(v))
 		}
 		if v.Kind == types.Float && path.Tree == s.Table.Tree { // An integer may refer to a float, but a table is searched by integers only.
 			if whole := types.IntValue(int64(v.Float64())); types.CompareNative(v, whole) == 0 {

@@ -88,7 +88,7 @@ func (r *reader) finder(s *descriptor.Search) (*finder, error) {
 				return nil, err
 			}
 		}
-		if len(f.path.Values) >= len(s.Terms) {
+		if s.DecidedBy(&f.path) {
 			return f, nil
 		}
 		f.terms, err = r.open(s.Table, s.Select())

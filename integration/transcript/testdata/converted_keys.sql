@@ -39,3 +39,16 @@ ALTER TABLE orphans ADD FOREIGN KEY (n) REFERENCES ids NOT VALID;
 UPDATE orphans SET n = n + 3;
 SET client_min_messages = warning;
 DROP SCHEMA converted CASCADE;
+
+-- An index of the child serves the search, also for keys that no child can have.
+CREATE TABLE wide (n numeric UNIQUE, at timestamp UNIQUE, day date UNIQUE);
+CREATE TABLE narrow (n int PRIMARY KEY REFERENCES wide (n), day date UNIQUE REFERENCES wide (at), at timestamp UNIQUE REFERENCES wide (day));
+INSERT INTO wide VALUES (0, '2000-01-01', '2000-01-01'), (2.0, '2020-01-02', '2020-01-02'), (1.9, '2020-01-02 12:00', '300000-01-01'), (1e30, NULL, NULL), ('NaN', NULL, NULL);
+INSERT INTO narrow VALUES (0, '2000-01-01', '2000-01-01'), (2, '2020-01-02', '2020-01-02');
+DELETE FROM wide WHERE n NOT IN (0, 2);
+UPDATE wide SET n = 3 WHERE n = 2;
+UPDATE wide SET at = NULL WHERE n = 2;
+UPDATE wide SET day = NULL WHERE n = 2;
+INSERT INTO narrow VALUES (3, NULL, NULL);
+UPDATE narrow SET at = '2020-01-02 12:00' WHERE n = 2;
+UPDATE narrow SET day = '300000-01-01' WHERE n = 2;
