@@ -18,6 +18,8 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 	d := ddlOf(stmt)
 	if _, index := stmt.(*ast.IndexStmt); index && st.Work.Scans != nil { // It writes its keys into the rows, also with CONCURRENTLY.
 		d.mode, d.names[0].mode = locks.ShareRowExclusive, locks.ShareRowExclusive
+	} else if _, function := stmt.(*ast.CreateFunctionStmt); function && st.Work.Scans != nil { // So does its new body.
+		d.mode = locks.ShareRowExclusive
 	}
 	all := slices.Concat(st.ReadsRelations, st.Changes)
 	if s, ok := stmt.(*ast.RenameStmt); ok && s.Object == ast.ObjectIndex {

@@ -21,7 +21,7 @@ SELECT count(*) FROM t WHERE slug(name) < 'n2';
 SELECT id FROM t WHERE string_to_array(slug(name), ' ') && '{it,n9}' ORDER BY id;
 INSERT INTO t VALUES (503, 'n7');
 INSERT INTO t VALUES (503, 'ROOT');
-INSERT INTO t VALUES (503, 'BEFORE') ON CONFLICT (slug(name)) DO UPDATE SET name = excluded.name RETURNING *;
+INSERT INTO t VALUES (503, 'BEFORE') ON CONFLICT DO NOTHING RETURNING *;
 DELETE FROM t WHERE id = 7;
 DELETE FROM t WHERE id = 8;
 INSERT INTO t VALUES (503, 'n8');
