@@ -52,5 +52,9 @@ func TestCopyByRangesOfBlocks(t *testing.T) {
 		sqltest.Expect(t, c, "DEALLOCATE ALL; PREPARE part AS "+query+"$1; EXECUTE part("+end+")", want)
 		sqltest.Expect(t, c, "BEGIN ISOLATION LEVEL REPEATABLE READ; DECLARE c CURSOR FOR "+query+end+"; FETCH c", want)
 		must(t, c, "ROLLBACK")
+		sqltest.Expect(t, c, "PREPARE by_text (text) AS "+query+"$1::tid; EXECUTE by_text("+end+")", want)
+		sqltest.Expect(t, c, "CREATE TEMP TABLE n ON COMMIT DROP AS "+query+end+"; TABLE n", want)
+		must(t, c, "ALTER TABLE t RENAME TO part; CREATE TABLE t (LIKE part) PARTITION BY LIST (id); ALTER TABLE t ATTACH PARTITION part DEFAULT")
+		sqltest.Expect(t, c, query+end, want)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"polyreme/pgsql/analyze/lookup"
 	"polyreme/pgsql/analyze/typeconv"
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
@@ -105,7 +106,13 @@ func (a *Analyzer) FinishOp(op *builtin.Operator, args []tree.Expr, pos int) tre
 		a.names.MarkVolatile()
 	}
 	if v, ok := args[0].(*tree.Var); ok && op.Name == "<=" && v.OID == types.TidOID && v.Entry.Relation != nil && v.Entry.Columns[v.Col].Hidden {
-		a.names.Found.CtidLimits = append(a.names.Found.CtidLimits, lookup.CtidLimit{Table: v.Entry.Relation, Bound: args[1]})
+		tables := []*catalog.Relation{v.Entry.Relation}
+		if tables[0].Key != nil {
+			tables = a.names.Catalog.Family(tables[0])
+		}
+		for _, table := range tables {
+			a.names.Found.CtidLimits = append(a.names.Found.CtidLimits, lookup.CtidLimit{Table: table, Bound: args[1]})
+		}
 	}
 	return &tree.Op{Base: tree.Typed(result, -1, pos), Op: a.collatedOperator(op, args...), Args: args}
 }

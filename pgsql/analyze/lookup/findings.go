@@ -56,6 +56,7 @@ type behavior struct {
 	SeeksCtid    bool          // it names one of these columns in a condition
 	CtidLimits   []CtidLimit
 	NamesXmin    bool     // it names that column of a table
+	ShowsXmin    bool     // it does so outside of WHERE
 	KeptSequence bool     // it draws from a sequence that is not temporary
 	DrawsFrom    []uint32 // those of them that it names by a constant
 }
@@ -158,6 +159,11 @@ func (l CtidLimit) Value(params []types.Value) types.Value {
 	switch x := l.Bound.(type) {
 	case *tree.Const:
 		return x.Val
+	case *tree.Cast: // Drivers send a text. The query reports one that is no tid.
+		if v := (CtidLimit{Bound: x.X}).Value(params); !v.IsNull() {
+			v, _ = types.Cast(x.X.Type(), x.Type(), -1, v, true, types.DefaultEnv())
+			return v
+		}
 	case *tree.Param:
 		if x.Num <= len(params) {
 			return params[x.Num-1]
