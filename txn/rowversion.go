@@ -33,13 +33,22 @@ func (t *Transaction) RowVersion() int64 {
 	return t.version.now
 }
 
-// KeepRowVersion says that the client is being shown that version.
-func (t *Transaction) KeepRowVersion() { t.version.kept = t.version.kept || t.xact == 0 }
+// keepRowVersion says that the client is being shown that version.
+func (t *Transaction) keepRowVersion() { t.version.kept = t.version.kept || t.xact == 0 }
+
+// ReturnRowVersion comes before RETURNING shows that version. A trigger of a later statement may compare it with the id.
+func (t *Transaction) ReturnRowVersion(ctx context.Context, table *catalog.Relation) error {
+	if t.Explicit() && len(table.Triggers) > 0 {
+		return t.SettleRowVersion(ctx, table)
+	}
+	t.keepRowVersion()
+	return nil
+}
 
 // SettleRowVersion comes before the xmin of an own row of a table is read.
 func (t *Transaction) SettleRowVersion(ctx context.Context, table *catalog.Relation) error {
 	if t.version.kept || table.IsLocal() || !t.node.Store.Version().Has(raftlog.XactCounter) {
-		t.KeepRowVersion()
+		t.keepRowVersion()
 		return nil
 	}
 	_, err := t.assignXact(ctx)

@@ -382,6 +382,7 @@ func (a *Analyzer) systemColumn(s *Scope, r *tree.Entry, name string, pos int) t
 		switch name {
 		case "xmin":
 			a.names.Found.NamesXmin = true
+			a.names.Found.ShowsXmin = a.names.Found.ShowsXmin || s.clause != inWhere
 			return tree.RowVersion(r, pos)
 		case "xmax":
 			if s.upserts { // PostgreSQL has locked the rows that were there

@@ -87,8 +87,8 @@ type Statement struct {
 	TakesCtid bool
 	// CtidLimits are the ends of the ranges of places that it reads.
 	CtidLimits []lookup.CtidLimit
-	// NamesXmin tells that it shows or searches the versions of rows.
-	NamesXmin bool
+	// NamesXmin tells that it shows or searches the versions of rows, and ShowsXmin that it may show them.
+	NamesXmin, ShowsXmin bool
 	// NeedsConstants tells that it had better not be planned with parameters for its constants.
 	NeedsConstants bool
 	// Temporary tells that nothing but temporary tables changes, which a read-only
@@ -315,7 +315,7 @@ func (a planner) finish(st *Statement) {
 	st.Params, st.ParamDomains = a.analyzer.ParamTypes(), a.analyzer.ParamDomains()
 	st.Volatile, st.NamesCtid = st.Volatile || a.names.Found.Volatile, a.names.Found.CtidsOf != nil
 	hasTid := slices.Contains(st.Params, types.TidOID) || slices.Contains(st.Params, types.TidArrayOID)
-	st.NamesXmin, st.CtidLimits = a.names.Found.NamesXmin, a.names.Found.CtidLimits
+	st.NamesXmin, st.ShowsXmin, st.CtidLimits = a.names.Found.NamesXmin, a.names.Found.ShowsXmin, a.names.Found.CtidLimits
 	st.TakesCtid = st.NamesCtid && hasTid || a.names.Found.SeeksCtid && len(a.names.Found.CtidsOf) == 1
 	st.Effects, st.DrawsFrom = a.names.Found.Effects, a.names.Found.DrawsFrom
 	if st.Notices = append(st.Notices, a.names.Found.Notices...); st.Events != nil {

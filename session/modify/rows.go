@@ -336,8 +336,10 @@ func (r *run) done(e event) error {
 	if e.Counts {
 		r.result.Changed++
 	}
-	if r.plan.NamesXmin && e.turn.Returns() {
-		r.tx.KeepRowVersion()
+	if r.plan.ShowsXmin && e.turn.Returns() {
+		if err := r.tx.ReturnRowVersion(r.ctx, e.Relation); err != nil {
+			return err
+		}
 	}
 	row, old := r.shown(e, false), r.shown(e, true)
 	if e.moved {

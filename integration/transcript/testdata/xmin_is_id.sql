@@ -59,3 +59,16 @@ COMMIT;
 SELECT count(*) FROM stamped_here WHERE xmin = (SELECT x::xid FROM stamped_here WHERE n = 2);
 DROP TABLE stamped, stamped_heap, stamped_seen, stamped_history, stamped_here;
 DROP FUNCTION keep_history;
+
+-- RETURNING leaves xmin open unless it shows it, and in a block shows the id where a trigger may ask later.
+CREATE TABLE watched AS SELECT 1 AS n;
+BEGIN;
+UPDATE watched SET n = 2 WHERE xmin::text <> '0' RETURNING n;
+SELECT xmin = pg_current_xact_id()::xid AS own FROM watched;
+COMMIT;
+CREATE FUNCTION tell_own() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE NOTICE '%', OLD.xmin = pg_current_xact_id()::xid; RETURN NEW; END $$;
+CREATE TRIGGER tell_own BEFORE UPDATE ON watched FOR EACH ROW EXECUTE FUNCTION tell_own();
+BEGIN;
+INSERT INTO watched VALUES (3) RETURNING xmin IS NULL;
+UPDATE watched SET n = 4 WHERE n = 3;
+COMMIT;
