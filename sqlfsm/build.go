@@ -83,7 +83,7 @@ func (s *Store) Builds(ctx context.Context) (builds []Build, err error) {
 			return err
 		}
 		defer stmt.Release()
-		names, err := firstColumn(stmt)
+		names, err := stmt.Texts()
 		for _, name := range names {
 			if b, ok := buildNamed(name); ok && !slices.Contains(builds, b) {
 				builds = append(builds, b)

@@ -9,6 +9,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/violation"
 )
 
 // ConcurrentDelete is PostgreSQL's message for a row that others have deleted since the snapshot.
@@ -55,7 +56,7 @@ func (x *executor) changeRows(op *raftlog.Operation, result *raftlog.StatementRe
 // rowConflict tells whether a row change failed for what others have done since: they have
 // changed the row, or taken its key.
 func rowConflict(err error) bool {
-	_, violated := violationOf(err)
+	_, violated := violation.Of(err)
 	return violated || RowDiffers(err)
 }
 

@@ -107,7 +107,7 @@ func (part *digested) read(conn *sqlite.Conn, rowsMax, bytesMax int64) (err erro
 		part.sum, err = tableDigest(conn, part.table)
 		return err
 	}
-	stmt, err := conn.Prepare("SELECT rowid, * FROM " + quote(part.table) + " WHERE rowid > ?1 ORDER BY rowid")
+	stmt, err := conn.Prepare("SELECT rowid, * FROM " + sqlite.Quote(part.table) + " WHERE rowid > ?1 ORDER BY rowid")
 	if err != nil {
 		return err
 	}

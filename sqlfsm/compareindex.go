@@ -29,7 +29,7 @@ func withIndexes(conn *sqlite.Conn, tables []string) ([]string, error) {
 		return nil, err
 	}
 	defer stmt.Release()
-	indexes, err := firstColumn(stmt)
+	indexes, err := stmt.Texts()
 	return slices.Sorted(slices.Values(append(tables, indexes...))), err
 }
 

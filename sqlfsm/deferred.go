@@ -7,6 +7,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/violation"
 )
 
 // other runs an operation that is no SQL. SQLite's PRAGMA foreign_keys does nothing inside
@@ -112,7 +113,7 @@ func (x *executor) clearTables(op *raftlog.Operation, result *raftlog.StatementR
 		if err := x.spoilBuilds(table, false); err != nil {
 			return err
 		}
-		if err := x.exec(&raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM " + quote(table)}, result, false); err != nil {
+		if err := x.exec(&raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM " + sqlite.Quote(table)}, result, false); err != nil {
 			return err
 		}
 	}
@@ -149,40 +150,12 @@ func (a *applier) checkDeferred(e *raftlog.Entry) error {
 		return nil
 	}
 	if e.ChangesSchema {
-		violated, err := stillViolated(a.writer.conn)
+		violated, err := violation.Remaining(a.writer.conn)
 		if err != nil || violated == nil {
 			return err
 		}
 	}
-	return errDeferred
-}
-
-// stillViolated returns the error of the first row that names a key which is not there,
-// or nil: then what SQLite has counted was for constraints that are dropped.
-func stillViolated(conn *sqlite.Conn) (*pgerr.Error, error) {
-	keys, err := foreignKeys(conn)
-	if err != nil {
-		return nil, err
-	}
-	oldestFirst(keys)
-	for i := range keys {
-		value, err := danglingKey(conn, &keys[i])
-		if err != nil {
-			return nil, err
-		}
-		if value != nil {
-			client := *errDeferred
-			complete(&client, &keys[i], RawReferencing, value)
-			return &client, nil
-		}
-	}
-	conn.ForgiveForeignKeys()
-	return nil, nil
-}
-
-// errDeferred is the raw error of a deferred foreign key.
-var errDeferred = &pgerr.Error{
-	Code: pgerr.ForeignKeyViolation, Message: foreignKeyText, Schema: RawSchema,
+	return violation.ErrDeferred
 }
 
 func textsOf(values []types.Value) (texts []string) {

@@ -48,24 +48,12 @@ func tableNames(conn *sqlite.Conn, one string) ([]string, error) {
 	if err := stmt.Bind(1, types.TextValue(one)); err != nil {
 		return nil, err
 	}
-	return firstColumn(stmt)
-}
-
-// firstColumn returns the texts of the first column of all rows.
-func firstColumn(stmt *sqlite.Stmt) ([]string, error) {
-	var names []string
-	for {
-		row, err := stmt.Step()
-		if err != nil || !row {
-			return names, err
-		}
-		names = append(names, string(stmt.ColumnBytes(0)))
-	}
+	return stmt.Texts()
 }
 
 // tableDigest hashes the rows of a table in the order of their rowids.
 func tableDigest(conn *sqlite.Conn, table string) (sum [raftlog.DigestBytes]byte, err error) {
-	sql := "SELECT rowid, * FROM " + quote(table) + " ORDER BY rowid"
+	sql := "SELECT rowid, * FROM " + sqlite.Quote(table) + " ORDER BY rowid"
 	if table == schemaTable {
 		sql = "SELECT type, name, tbl_name, sql FROM sqlite_schema ORDER BY type, name"
 	}

@@ -61,5 +61,5 @@
 // # Errors of constraints
 //
 // SQLite knows physical names only, so a violated constraint is reported raw,
-// for pgsql/plan to translate: see Violation.
+// for pgsql/plan to translate: see package violation.
 package sqlfsm

@@ -11,6 +11,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/sqlfsm/treewriter"
+	"polyreme/sqlfsm/violation"
 )
 
 // executor runs operations on a connection. The applier and each Workspace have
@@ -22,7 +23,7 @@ type executor struct {
 	digester    *raftlog.Digester
 	row         []types.Value
 	changes     raftlog.RowChanges
-	how         manner                     // other than asItIs while a failure is looked into
+	how         violation.Manner           // other than violation.AsItIs while a failure is looked into
 	enough      func() bool                // tells whether such a rerun can stop; nil at all other times
 	preparing   bool                       // an operation's own text is being prepared
 	unchecked   bool                       // foreign keys are switched off
@@ -114,8 +115,8 @@ var harmlessPragmas = map[string]bool{
 }
 
 // rerun has operations run in another manner, to look into a failure.
-func (x *executor) rerun(how manner, enough func() bool) {
-	x.how, x.enough, x.env.Noting = how, enough, how == noting
+func (x *executor) rerun(how violation.Manner, enough func() bool) {
+	x.how, x.enough, x.env.Noting = how, enough, how == violation.Noting
 }
 
 // replacingText returns the text of an operation in which an INSERT or UPDATE deletes the rows that have its new keys.
@@ -130,7 +131,7 @@ func replacingText(op *raftlog.Operation) string {
 // digest is that of the operation's own rows and changes.
 func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, digest bool) error {
 	sql, params := op.SQL, op.Params
-	if x.how == replacing {
+	if x.how == violation.Replacing {
 		sql = replacingText(op)
 	}
 	if op.Kind == raftlog.OpUniqueIndex {
@@ -178,7 +179,7 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 			return err
 		}
 		if x.enough != nil && x.enough() {
-			return errEnough
+			return violation.ErrEnough
 		}
 		if l := x.log; l != nil && l.overflows && l.refusal != nil {
 			return l.refusal

@@ -8,10 +8,10 @@ import (
 
 	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/sqlfsm/treewriter"
+	"polyreme/sqlfsm/violation"
 )
 
 // An index that is built in short entries (docs/decisions/0054)
@@ -23,27 +23,6 @@ import (
 // change (treewriter/tracking.go). The sort leaves these out. The client's node then sends their keys, until the list is empty. Apply itself copies the last keys of a plain index.
 
 func (b Build) changed() string { return b.name() + treewriter.ListSuffix }
-
-// newIndex is an index that is being built.
-type newIndex struct {
-	indexed
-	name   string
-	unique bool
-}
-
-func parseIndex(definition string) newIndex {
-	table, terms, where := sqlite.IndexTerms(definition)
-	name, unique := sqlite.IndexHead(definition)
-	return newIndex{indexed{table, terms, where}, name, unique}
-}
-
-// duplicate is the raw error for a key that is there twice.
-func (i newIndex) duplicate(key []types.Value) error {
-	return &pgerr.Error{
-		Code: pgerr.UniqueViolation, Message: "UNIQUE constraint failed: index '" + i.name + "'", Schema: RawSchema,
-		Constraint: i.name, Detail: string(raftlog.AppendValues(nil, key[:len(i.terms)])),
-	}
-}
 
 // IndexShape is that of the tree for keys in an order.
 func IndexShape(order []storage.Key) Shape {
@@ -107,8 +86,10 @@ func tracking(conn *sqlite.Conn, tables ...string) ([]Build, error) {
 
 // catchUpKeys is OpCatchUpKeys, and the last catching up of OpAddIndex for a plain index.
 func (x *executor) catchUpKeys(op *raftlog.Operation) (err error) {
-	b, i := Build(op.Stage), parseIndex(op.SQL)
-	trees := treewriter.Build{Table: i.table, List: b.changed(), Keys: b.tree(0), Unique: i.unique}
+	b := Build(op.Stage)
+	table, _, _ := sqlite.IndexTerms(op.SQL)
+	_, unique := sqlite.IndexHead(op.SQL)
+	trees := treewriter.Build{Table: table, List: b.changed(), Keys: b.tree(0), Unique: unique}
 	var key []types.Value
 	if op.Kind == raftlog.OpAddIndex {
 		key, err = x.trees.CatchUpCopies(trees, textsOf(op.Params[1:]))
@@ -119,7 +100,7 @@ func (x *executor) catchUpKeys(op *raftlog.Operation) (err error) {
 	case errors.Is(err, treewriter.ErrRefused):
 		return ErrBuildLost
 	case err == nil && key != nil:
-		return i.duplicate(key)
+		return violation.Duplicate(op.SQL, key)
 	}
 	return err
 }
@@ -140,7 +121,8 @@ func (x *executor) addIndex(op *raftlog.Operation) error {
 	}
 	spent := []string{b.parts()}
 	if len(op.Params) > 0 && op.Params[0].Bool() {
-		if builds, err := tracking(x.conn, parseIndex(op.SQL).table); !slices.Contains(builds, b) {
+		table, _, _ := sqlite.IndexTerms(op.SQL)
+		if builds, err := tracking(x.conn, table); !slices.Contains(builds, b) {
 			return cmp.Or(err, error(ErrBuildLost))
 		}
 		if left, err := x.conn.QueryInt64("SELECT 1 FROM " + b.changed() + " LIMIT 1"); left != 0 || err != nil {

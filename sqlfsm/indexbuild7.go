@@ -10,6 +10,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/violation"
 )
 
 // Index builds up to format 7
@@ -33,6 +34,19 @@ func trackedIn(conn *sqlite.Conn, tables ...string) (builds []Build, err error) 
 		}
 	}
 	return builds, nil
+}
+
+// newIndex is an index that is being built. Its terms and its predicate are SQL.
+type newIndex struct {
+	definition, table, where string
+	terms                    []string
+	unique                   bool
+}
+
+func parseIndex(definition string) newIndex {
+	table, terms, where := sqlite.IndexTerms(definition)
+	_, unique := sqlite.IndexHead(definition)
+	return newIndex{definition, table, where, terms, unique}
 }
 
 // query gives the keys and then the rowid of the rows that the index has and that meet a condition.
@@ -119,7 +133,7 @@ func (x *executor) catchUp(b Build, keys string, i newIndex, most int64) (rows i
 			if other, err := conn.QueryRow(taken, key[:n]...); err != nil {
 				return rows, err
 			} else if other != nil {
-				return rows, i.duplicate(key)
+				return rows, violation.Duplicate(i.definition, key)
 			}
 		}
 		if err := conn.Run(insert, key...); err != nil {

@@ -9,6 +9,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/sqlfsm/treewriter"
+	"polyreme/sqlfsm/violation"
 )
 
 // entrySavepoint is the savepoint around the operations of an entry.
@@ -272,7 +273,7 @@ func (a *applier) failure(e *raftlog.Entry, op *raftlog.Operation, err error) (r
 		return raftlog.Result{}, err
 	}
 	conn := a.writer.conn
-	client := clientError(err)
+	client := violation.ClientError(err)
 	if errors.Is(err, sqlite.ErrStaleKey) { // the entry may have no savepoint, and SQLite has not undone its statement
 		if err := conn.Rollback(); err != nil {
 			return raftlog.Result{}, err
@@ -302,22 +303,22 @@ func (a *applier) failure(e *raftlog.Entry, op *raftlog.Operation, err error) (r
 func (a *applier) explain(e *raftlog.Entry, op *raftlog.Operation, err error) (*pgerr.Error, error) {
 	defer a.capture.Suspend()()
 	operations := []raftlog.Operation{*op}
-	whole := errors.Is(err, errDeferred)
+	whole := errors.Is(err, violation.ErrDeferred)
 	if whole {
 		if err := a.writer.conn.RollbackTo(entrySavepoint); err != nil {
-			return errDeferred, err
+			return violation.ErrDeferred, err
 		}
 		operations = e.Operations
 		a.executor.restart()
 		if err := a.use(a.settings); err != nil {
-			return errDeferred, err
+			return violation.ErrDeferred, err
 		}
 	}
-	return explain(a.writer.conn, a.format, err, op, func(how manner, enough func() bool) error {
+	return violation.Explain(a.writer.conn, a.format, err, op, func(how violation.Manner, enough func() bool) error {
 		restore := a.sequences.rewind()
 		a.executor.rerun(how, enough)
 		defer func() {
-			a.executor.rerun(asItIs, nil)
+			a.executor.rerun(violation.AsItIs, nil)
 			restore()
 		}()
 		for i := range operations {

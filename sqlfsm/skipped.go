@@ -59,7 +59,7 @@ func skippedList(conn *sqlite.Conn) (string, error) {
 		return "", err
 	}
 	defer stmt.Release()
-	lines, err := firstColumn(stmt)
+	lines, err := stmt.Texts()
 	if err != nil || len(lines) == 0 {
 		return "", err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/violation"
 )
 
 // Entries that a node does not understand
@@ -53,7 +54,7 @@ func (s *Store) Vouch(e *raftlog.Entry) error {
 		return nil
 	}
 	s.log.Error("a write is refused because this node does not understand its entry", "error", err)
-	return clientError(err)
+	return violation.ClientError(err)
 }
 
 // understands returns an error that Classify calls deterministic for an entry that is not understood.
@@ -161,7 +162,7 @@ func (a *applier) understandSchema(failure error) error {
 		return err
 	}
 	defer stmt.Release()
-	definitions, err := firstColumn(stmt)
+	definitions, err := stmt.Texts()
 	if err != nil {
 		return err
 	}

@@ -24,7 +24,7 @@ func (s *Store) ClearDropped(ctx context.Context, table string, first int64) (op
 		return nil, 0, false, err
 	}
 	defer r.Release()
-	columns, err := columnNames(r.Conn, table)
+	columns, err := r.Conn.ColumnNames(table)
 	dropped := slices.DeleteFunc(slices.Clone(columns), func(name string) bool { return !sqlite.IsDropped(name) })
 	if err != nil || len(dropped) == 0 {
 		return nil, 0, false, r.Err(err)

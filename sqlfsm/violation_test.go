@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/violation"
 )
 
 const families = `CREATE TABLE t1(c1 INTEGER PRIMARY KEY, c2 TEXT, c3 INTEGER, CONSTRAINT k9 CHECK (c3 > 0)) STRICT;` +
@@ -27,7 +28,7 @@ func describeRaw(t *testing.T, e *pgerr.Error) string {
 	if e == nil {
 		return "no error"
 	}
-	if e.Schema != RawSchema {
+	if e.Schema != violation.RawSchema {
 		return "not raw: " + e.Error()
 	}
 	key := ""
@@ -114,7 +115,7 @@ func TestDeferredForeignKey(t *testing.T) {
 	if results[0].Status != raftlog.Failed || results[1].Status != raftlog.Applied {
 		t.Fatalf("%v %v", results[0].Status, results[1].Status)
 	}
-	if got := results[0].Err; got.Code != pgerr.ForeignKeyViolation || got.Schema != RawSchema || got.Constraint != "f7" {
+	if got := results[0].Err; got.Code != pgerr.ForeignKeyViolation || got.Schema != violation.RawSchema || got.Constraint != "f7" {
 		t.Errorf("%+v", got)
 	}
 	m.want("1,5;3,5", "SELECT * FROM t2")

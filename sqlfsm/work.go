@@ -1,9 +1,6 @@
 package sqlfsm
 
-import (
-	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
-)
+import "polyreme/raftlog"
 
 // The share of work that the functions of an entry have, in units of about a nanosecond
 // (sqlite.Conn.LimitWork). Nobody can cancel what is applied, and all wait for it. So an
@@ -16,17 +13,6 @@ const (
 	directWork    = 1 << 24
 	rehearsedWork = 1 << 28
 )
-
-// TooMuchWork is the message of an entry or operation whose functions used up their share.
-const TooMuchWork = "functions do more work than a write may"
-
-// TooManySteps is that of an operation which has used up its steps.
-const TooManySteps = "statement exceeds the limit of execution steps"
-
-func errTooMuchWork() *pgerr.Error {
-	return pgerr.New(pgerr.ProgramLimitExceeded, TooMuchWork).
-		WithHint("Compute the values with SELECT first, or write fewer rows at once.")
-}
 
 // share returns the work that the functions of an entry may do, 0 for any.
 func share(e *raftlog.Entry, format raftlog.Version) int64 {

@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/violation"
 )
 
 // What costs 30 ms: more than an entry may that nobody has run, less than a rehearsed one.
@@ -59,7 +60,7 @@ func TestWorkOfAnEntryAddsUp(t *testing.T) {
 	if r := m.apply(entry(part))[0]; r.Status != raftlog.Applied {
 		t.Fatalf("one part: %v %v", r.Status, r.Err)
 	}
-	if r := m.apply(entry(part, part, part, part, part))[0]; r.Status != raftlog.Failed || r.Err.Message != TooMuchWork {
+	if r := m.apply(entry(part, part, part, part, part))[0]; r.Status != raftlog.Failed || r.Err.Message != violation.TooMuchWork {
 		t.Errorf("five parts: %v %v", r.Status, r.Err)
 	}
 	m.want("1", "SELECT count(*) FROM t1")

@@ -11,6 +11,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/violation"
 	"polyreme/txn/bulk"
 	"polyreme/txn/changeset"
 	"polyreme/txn/rowlocks"
@@ -47,7 +48,7 @@ func statusOf(result *raftlog.Result) raftlog.Status {
 
 // nameIsTaken tells whether DDL has failed because others have given an object the same name.
 func nameIsTaken(e *pgerr.Error) bool {
-	return e.Code == pgerr.UniqueViolation && e.Schema == sqlfsm.RawSchema && strings.HasPrefix(e.Table, "pg_")
+	return e.Code == pgerr.UniqueViolation && e.Schema == violation.RawSchema && strings.HasPrefix(e.Table, "pg_")
 }
 
 // errLocksLost refuses the entry of a transaction that has lost locks.

@@ -14,7 +14,7 @@ import (
 )
 
 // rawSchema marks an error that carries SQLite's facts in physical names:
-// Code, Table, Column, Constraint, DataType, Detail, Where and Hint as package sqlfsm
+// Code, Table, Column, Constraint, DataType, Detail, Where and Hint as package sqlfsm/violation
 // documents them.
 const rawSchema = "polyreme.raw"
 

@@ -108,7 +108,7 @@ func (c *schema) storedDefinition(table string) (string, error) {
 // Fill gives all rows of a table a value in a column that Define has just added. It writes no row, unless SQLite's
 // text cannot hold the value.
 func (c *Conn) Fill(table, column string, value types.Value) error {
-	first := "SELECT " + quoteName(column) + " FROM " + quoteName(table) + " NOT INDEXED LIMIT 1"
+	first := "SELECT " + Quote(column) + " FROM " + Quote(table) + " NOT INDEXED LIMIT 1"
 	if has, err := c.firstIs(first, value); has || err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func (c *Conn) Fill(table, column string, value types.Value) error {
 			return err
 		}
 	}
-	s, err := c.Prepare("UPDATE " + quoteName(table) + " SET " + quoteName(column) + " = ?1")
+	s, err := c.Prepare("UPDATE " + Quote(table) + " SET " + Quote(column) + " = ?1")
 	if err != nil {
 		return err
 	}

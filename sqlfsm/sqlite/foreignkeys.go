@@ -88,7 +88,7 @@ func (c *Conn) parsedTable(table string) (uintptr, error) {
 	if found := c.lookUp(table, findTable); found != 0 {
 		return found, nil
 	}
-	s, err := c.Prepare("SELECT 1 FROM " + quoteName(table)) // the schema is not parsed yet
+	s, err := c.Prepare("SELECT 1 FROM " + Quote(table)) // the schema is not parsed yet
 	if err != nil {
 		return 0, err
 	}

@@ -1,6 +1,8 @@
 package sqlite
 
 import (
+	"strings"
+
 	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
 
@@ -98,4 +100,37 @@ func (c *Conn) QueryInt64(sql string) (int64, error) {
 		return 0, err
 	}
 	return lib.Xsqlite3_column_int64(c.tls, s.p, 0), nil
+}
+
+// Texts returns the texts of the first column of all rows.
+func (s *Stmt) Texts() ([]string, error) {
+	var names []string
+	for {
+		row, err := s.Step()
+		if err != nil || !row {
+			return names, err
+		}
+		names = append(names, string(s.ColumnBytes(0)))
+	}
+}
+
+// Quote writes a name for SQL.
+func Quote(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
+
+// QueryTexts returns the first column of a query that has one parameter.
+func (c *Conn) QueryTexts(sql, param string) ([]string, error) {
+	stmt, err := c.Prepare(sql)
+	if err != nil {
+		return nil, err
+	}
+	defer stmt.Release()
+	if err := stmt.BindString(1, param); err != nil {
+		return nil, err
+	}
+	return stmt.Texts()
+}
+
+// ColumnNames returns the columns of a table in order.
+func (c *Conn) ColumnNames(table string) ([]string, error) {
+	return c.QueryTexts("SELECT name FROM pragma_table_info(?1) ORDER BY cid", table)
 }

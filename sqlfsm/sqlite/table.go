@@ -73,13 +73,13 @@ func declaration(columns, hidden []string) string {
 		if i > 0 {
 			b.WriteString(", ")
 		}
-		b.WriteString(quoteName(name))
+		b.WriteString(Quote(name))
 	}
 	for i, name := range hidden {
 		if i > 0 || len(columns) > 0 {
 			b.WriteString(", ")
 		}
-		b.WriteString(quoteName(name) + " HIDDEN")
+		b.WriteString(Quote(name) + " HIDDEN")
 	}
 	b.WriteString(")")
 	return b.String()

@@ -1,7 +1,5 @@
 package sqlite
 
-import "strings"
-
 // controls holds the statements of transaction control, prepared once. They
 // are not in the cache, so that nothing can drive them out.
 type controls struct {
@@ -123,17 +121,17 @@ const rollbackRetries = 3
 
 // Savepoint opens the savepoint name.
 func (c *Conn) Savepoint(name string) error {
-	return c.runControl(&c.savepoint(name).open, "SAVEPOINT "+quoteName(name))
+	return c.runControl(&c.savepoint(name).open, "SAVEPOINT "+Quote(name))
 }
 
 // Release ends the savepoint name and those after it and keeps their changes.
 func (c *Conn) Release(name string) error {
-	return c.runControl(&c.savepoint(name).release, "RELEASE "+quoteName(name))
+	return c.runControl(&c.savepoint(name).release, "RELEASE "+Quote(name))
 }
 
 // RollbackTo undoes what was done since the savepoint name; it stays open.
 func (c *Conn) RollbackTo(name string) error {
-	return c.runControl(&c.savepoint(name).rollback, "ROLLBACK TO "+quoteName(name))
+	return c.runControl(&c.savepoint(name).rollback, "ROLLBACK TO "+Quote(name))
 }
 
 func (c *Conn) savepoint(name string) *savepointStmts {
@@ -150,5 +148,3 @@ func (c *Conn) savepoint(name string) *savepointStmts {
 	c.control.savepoints[name] = sp
 	return sp
 }
-
-func quoteName(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }

@@ -44,7 +44,7 @@ func (c *Conn) DropIndex(index string) error {
 		if err := c.clearTrees(at[lib.TIndex](found).Ftnum); err != nil {
 			return err
 		}
-		return c.Exec("DROP INDEX " + quoteName(index))
+		return c.Exec("DROP INDEX " + Quote(index))
 	})
 }
 

@@ -1,15 +1,5 @@
-package sqlfsm
-
-import (
-	"errors"
-	"strings"
-
-	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
-	"polyreme/sqlfsm/sqlite"
-)
-
+// Package violation makes the errors of the statements that apply gives to SQLite: those of DDL, and up to format 7 all writes.
+//
 // A violated constraint is reported raw: SQLite and this package know physical
 // names and storage forms only. pgsql/plan makes PostgreSQL's message of it.
 //
@@ -39,30 +29,47 @@ import (
 // The values are found by running the failed operation again inside a savepoint
 // with the change hook on: this costs only those who fail, and is the same on
 // every node.
+package violation
+
+import (
+	"errors"
+	"strings"
+
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// The marks of a raw error.
 const (
 	RawSchema      = "polyreme.raw"
 	RawReferencing = "referencing"
 	RawReferenced  = "referenced"
 )
 
+// TooMuchWork is the message of an entry or operation whose functions used up their share.
+const TooMuchWork = "functions do more work than a write may"
+
 // explainSavepoint is the savepoint around running an operation again.
 const explainSavepoint = "explain"
 
-// clientError makes the error of a deterministic failure, without looking for
+// ClientError makes the error of a deterministic failure, without looking for
 // more than SQLite tells.
-func clientError(err error) *pgerr.Error {
+func ClientError(err error) *pgerr.Error {
 	var client *pgerr.Error
 	if errors.As(err, &client) {
 		return client
 	}
 	if errors.Is(err, sqlite.ErrStepLimit) {
-		return pgerr.New(pgerr.ProgramLimitExceeded, TooManySteps).
+		return pgerr.New(pgerr.ProgramLimitExceeded, "statement exceeds the limit of execution steps").
 			WithHint("Split the statement into smaller ones.")
 	}
 	if errors.Is(err, sqlite.ErrWorkLimit) {
-		return errTooMuchWork()
+		return pgerr.New(pgerr.ProgramLimitExceeded, TooMuchWork).
+			WithHint("Compute the values with SELECT first, or write fewer rows at once.")
 	}
-	if violated, ok := violationOf(err); ok {
+	if violated, ok := Of(err); ok {
 		return rawViolation(violated, err)
 	}
 	return pgerr.From(err)
@@ -74,8 +81,8 @@ const (
 	mismatchText   = "datatype mismatch" // of an INTEGER PRIMARY KEY
 )
 
-// violationOf returns the constraint that err says is violated.
-func violationOf(err error) (sqlite.Constraint, bool) {
+// Of returns the constraint that err says is violated.
+func Of(err error) (sqlite.Constraint, bool) {
 	violated, ok := sqlite.ConstraintOf(err)
 	var engine *sqlite.Error
 	if !errors.As(err, &engine) {
@@ -117,32 +124,33 @@ func violationCode(kind sqlite.ConstraintKind) string {
 	return pgerr.IntegrityConstraintViolation
 }
 
-// manner is how operations run.
-type manner uint8
+// Manner is how operations run.
+type Manner uint8
 
+// The manners.
 const (
-	asItIs    manner = iota
-	replacing        // rows that are in the way of an INSERT or UPDATE go
-	noting           // a NULL for a rowid is nullRowNumber
+	AsItIs    Manner = iota
+	Replacing        // rows that are in the way of an INSERT or UPDATE go
+	Noting           // a NULL for a rowid is nullRowNumber
 )
 
-// rerun runs what failed once more, in a manner, until it has shown enough: the rest of a
+// Rerun runs what failed once more, in a manner, until it has shown enough: the rest of a
 // large COPY would take long, with the log standing still.
-type rerun func(how manner, enough func() bool) error
+type Rerun func(how Manner, enough func() bool) error
 
-// errEnough ends a rerun.
-var errEnough = pgerr.New(pgerr.InternalError, "the failure is explained")
+// ErrEnough ends a rerun.
+var ErrEnough = pgerr.New(pgerr.InternalError, "the failure is explained")
 
 func never() bool { return false }
 
-// explain is clientError with the values of a violated key. What again does is
+// Explain is ClientError with the values of a violated key. What again does is
 // undone. op is the operation that failed. A local fault on the
 // way is the error: a node must not answer less than the others.
-func explain(conn *sqlite.Conn, format raftlog.Version, err error, op *raftlog.Operation, again rerun) (*pgerr.Error, error) {
+func Explain(conn *sqlite.Conn, format raftlog.Version, err error, op *raftlog.Operation, again Rerun) (*pgerr.Error, error) {
 	client := new(pgerr.Error)
-	*client = *clientError(err)
-	violated, ok := violationOf(err)
-	if errors.Is(err, errDeferred) {
+	*client = *ClientError(err)
+	violated, ok := Of(err)
+	if errors.Is(err, ErrDeferred) {
 		violated, ok = sqlite.Constraint{Kind: sqlite.ForeignKeyConstraint}, true
 	}
 	if !ok || client.Schema != RawSchema {
@@ -192,7 +200,7 @@ func undone(conn *sqlite.Conn, explain func() error) error {
 // explainUnique finds the key that exists already: with OR REPLACE the failing
 // row is the first to be stored after a row of the table was deleted to make
 // room for it.
-func explainUnique(conn *sqlite.Conn, format raftlog.Version, client *pgerr.Error, violated sqlite.Constraint, again rerun) error {
+func explainUnique(conn *sqlite.Conn, format raftlog.Version, client *pgerr.Error, violated sqlite.Constraint, again Rerun) error {
 	table := violated.Table
 	var index indexed
 	var err error
@@ -217,7 +225,7 @@ func explainUnique(conn *sqlite.Conn, format raftlog.Version, client *pgerr.Erro
 			row, stored = t.new, true
 		}
 	})
-	err = again(replacing, func() bool { return stored })
+	err = again(Replacing, func() bool { return stored })
 	conn.SetChangeHook(nil)
 	if row == nil {
 		return err
@@ -242,10 +250,10 @@ func explainUnique(conn *sqlite.Conn, format raftlog.Version, client *pgerr.Erro
 // explainCheck finds the row that a check refuses: without the checks it is the
 // first to be stored beyond those that were stored with them. Its key may be there
 // already, which SQLite looks at after the checks.
-func explainCheck(conn *sqlite.Conn, client *pgerr.Error, again rerun) error {
+func explainCheck(conn *sqlite.Conn, client *pgerr.Error, again Rerun) error {
 	stored := 0
 	conn.SetChangeHook(func(*sqlite.Change) { stored++ })
-	err := again(asItIs, never)
+	err := again(AsItIs, never)
 	conn.SetChangeHook(nil)
 	if sqlite.Classify(err) != sqlite.Deterministic || !conn.InTransaction() {
 		return err
@@ -264,7 +272,7 @@ func explainCheck(conn *sqlite.Conn, client *pgerr.Error, again rerun) error {
 		}
 		stored--
 	})
-	err = again(replacing, func() bool { return row != nil })
+	err = again(Replacing, func() bool { return row != nil })
 	conn.SetChangeHook(nil)
 	if reset := conn.Exec("PRAGMA ignore_check_constraints=OFF"); reset != nil {
 		return reset
@@ -272,7 +280,7 @@ func explainCheck(conn *sqlite.Conn, client *pgerr.Error, again rerun) error {
 	if row == nil {
 		return err
 	}
-	columns, failure := columnNames(conn, row.table)
+	columns, failure := conn.ColumnNames(row.table)
 	if failure != nil {
 		return failure
 	}
@@ -281,11 +289,6 @@ func explainCheck(conn *sqlite.Conn, client *pgerr.Error, again rerun) error {
 		client.Detail = string(raftlog.AppendValues(nil, row.new))
 	}
 	return err
-}
-
-// columnNames returns the columns of a table in order.
-func columnNames(conn *sqlite.Conn, table string) ([]string, error) {
-	return texts(conn, "SELECT name FROM pragma_table_info(?1) ORDER BY cid", table)
 }
 
 // columnNumbers returns the positions of columns in a table.

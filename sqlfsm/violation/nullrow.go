@@ -1,4 +1,4 @@
-package sqlfsm
+package violation
 
 import (
 	"errors"
@@ -47,12 +47,12 @@ func watchNulls(conn *sqlite.Conn, violated sqlite.Constraint, op *raftlog.Opera
 		return nil, err
 	}
 	if violated.Kind == sqlite.CheckConstraint { // It may be that of a table which a foreign key changes.
-		definition, err := texts(conn, "SELECT sql FROM sqlite_schema WHERE name = ?1", n.table)
+		definition, err := conn.QueryTexts("SELECT sql FROM sqlite_schema WHERE name = ?1", n.table)
 		if err != nil || len(definition) == 0 || !strings.Contains(definition[0], "CONSTRAINT "+violated.Name+" ") {
 			return nil, err
 		}
 	}
-	if n.columns, err = columnNames(conn, n.table); err != nil || len(n.columns) == 0 {
+	if n.columns, err = conn.ColumnNames(n.table); err != nil || len(n.columns) == 0 {
 		return nil, err
 	}
 	if n.rowID, err = rowIDColumn(conn, n.table); err != nil {
@@ -74,10 +74,10 @@ func (n *nullRow) script() string {
 			names.WriteString(", ")
 			news.WriteString(", ")
 		}
-		names.WriteString(quote(c))
-		news.WriteString("NEW." + quote(c))
+		names.WriteString(sqlite.Quote(c))
+		news.WriteString("NEW." + sqlite.Quote(c))
 	}
-	on := " ON " + quote(n.table) + " BEGIN INSERT INTO " + noteTable + " VALUES(" + news.String() + "); END;"
+	on := " ON " + sqlite.Quote(n.table) + " BEGIN INSERT INTO " + noteTable + " VALUES(" + news.String() + "); END;"
 	return "CREATE TEMP TABLE " + noteTable + "(" + names.String() + ");" +
 		"CREATE TEMP TRIGGER " + noteOnInsert + " BEFORE INSERT" + on +
 		"CREATE TEMP TRIGGER " + noteOnUpdate + " BEFORE UPDATE" + on
@@ -93,7 +93,7 @@ func (n *nullRow) end(conn *sqlite.Conn) error {
 
 // explain finds the row: the last that was about to be stored, or the first
 // that would have had a NULL for its rowid.
-func (n *nullRow) explain(conn *sqlite.Conn, client *pgerr.Error, again rerun) error {
+func (n *nullRow) explain(conn *sqlite.Conn, client *pgerr.Error, again Rerun) error {
 	if n == nil {
 		return nil
 	}
@@ -111,7 +111,7 @@ func (n *nullRow) explain(conn *sqlite.Conn, client *pgerr.Error, again rerun) e
 			row[n.rowID], numberless = types.Value{}, true
 		}
 	})
-	err := again(noting, never)
+	err := again(Noting, never)
 	conn.SetChangeHook(nil)
 	if len(row) == len(n.columns) && (numberless && client.Code != pgerr.CheckViolation || client.Code == pgerr.NotNullViolation) {
 		client.Table = n.table

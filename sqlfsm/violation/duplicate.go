@@ -1,4 +1,4 @@
-package sqlfsm
+package violation
 
 import (
 	"cmp"
@@ -40,12 +40,12 @@ func indexOf(conn *sqlite.Conn, name string) (indexed, error) {
 
 // keyOf gives the key that a row of the table has.
 func (x indexed) keyOf(conn *sqlite.Conn, row []types.Value) ([]types.Value, error) {
-	columns, err := columnNames(conn, x.table)
+	columns, err := conn.ColumnNames(x.table)
 	if err != nil || len(columns) != len(row) {
 		return nil, err
 	}
 	for i, c := range columns {
-		columns[i] = "?" + strconv.Itoa(i+1) + " AS " + quote(c)
+		columns[i] = "?" + strconv.Itoa(i+1) + " AS " + sqlite.Quote(c)
 	}
 	return conn.QueryRow("SELECT "+strings.Join(x.terms, ", ")+" FROM (SELECT "+strings.Join(columns, ", ")+")", row...)
 }
@@ -53,7 +53,7 @@ func (x indexed) keyOf(conn *sqlite.Conn, row []types.Value) ([]types.Value, err
 // explainOldest adds the index that PostgreSQL would name: the oldest in which a row has the key of one of those that it has replaced.
 // SQLite names the rowid, or else the newest.
 func explainOldest(conn *sqlite.Conn, client *pgerr.Error, table string, row []types.Value, replaced [][]types.Value) error {
-	names, err := texts(conn, `SELECT name FROM pragma_index_list(?1) WHERE "unique" AND name GLOB 'i[0-9]*' AND name NOT GLOB 'i*[^0-9]*'`+
+	names, err := conn.QueryTexts(`SELECT name FROM pragma_index_list(?1) WHERE "unique" AND name GLOB 'i[0-9]*' AND name NOT GLOB 'i*[^0-9]*'`+
 		` ORDER BY length(name), name`, table)
 	if err != nil {
 		return err
@@ -76,7 +76,7 @@ func sharedKey(conn *sqlite.Conn, index string, row []types.Value, others [][]ty
 	if err != nil {
 		return nil, err
 	}
-	collations, err := texts(conn, `SELECT coll FROM pragma_index_xinfo(?1) WHERE "key" ORDER BY seqno`, index)
+	collations, err := conn.QueryTexts(`SELECT coll FROM pragma_index_xinfo(?1) WHERE "key" ORDER BY seqno`, index)
 	if err != nil || len(collations) != len(x.terms) {
 		return nil, err
 	}
@@ -86,7 +86,7 @@ func sharedKey(conn *sqlite.Conn, index string, row []types.Value, others [][]ty
 	}
 	equal := make([]string, len(key))
 	for i := range equal {
-		equal[i] = fmt.Sprintf("?%d = ?%d COLLATE %s", i+1, len(key)+i+1, quote(collations[i]))
+		equal[i] = fmt.Sprintf("?%d = ?%d COLLATE %s", i+1, len(key)+i+1, sqlite.Quote(collations[i]))
 	}
 	for _, other := range others {
 		theirs, err := x.entryOf(conn, other)
@@ -104,30 +104,17 @@ func sharedKey(conn *sqlite.Conn, index string, row []types.Value, others [][]ty
 
 // entryOf is keyOf, but nil for a row that a partial index leaves out. The columns have their collations.
 func (x indexed) entryOf(conn *sqlite.Conn, row []types.Value) ([]types.Value, error) {
-	columns, err := columnNames(conn, x.table)
+	columns, err := conn.ColumnNames(x.table)
 	if err != nil || len(columns) != len(row) {
 		return nil, err
 	}
 	params := make([]string, len(columns))
 	for i := range columns {
-		columns[i], params[i] = quote(columns[i]), "?"+strconv.Itoa(i+1)
+		columns[i], params[i] = sqlite.Quote(columns[i]), "?"+strconv.Itoa(i+1)
 	}
 	// The columns of a compound have the collations of its first part, and the limit keeps the condition out of the parts.
-	rows := "SELECT " + strings.Join(columns, ", ") + " FROM " + quote(x.table) + " WHERE 0 UNION ALL SELECT " + strings.Join(params, ", ") + " LIMIT 1"
+	rows := "SELECT " + strings.Join(columns, ", ") + " FROM " + sqlite.Quote(x.table) + " WHERE 0 UNION ALL SELECT " + strings.Join(params, ", ") + " LIMIT 1"
 	return conn.QueryRow("SELECT "+strings.Join(x.terms, ", ")+" FROM ("+rows+") WHERE "+cmp.Or(x.where, "1"), row...)
-}
-
-// texts returns the first column of a query that has one parameter.
-func texts(conn *sqlite.Conn, sql, param string) ([]string, error) {
-	stmt, err := conn.Prepare(sql)
-	if err != nil {
-		return nil, err
-	}
-	defer stmt.Release()
-	if err := stmt.BindString(1, param); err != nil {
-		return nil, err
-	}
-	return firstColumn(stmt)
 }
 
 // explainIndex finds the least key that is there twice among the rows of an index that was
@@ -145,7 +132,7 @@ func explainIndex(conn *sqlite.Conn, client *pgerr.Error, op *raftlog.Operation)
 		present = append(present, "("+string(condition.Bytes)+")")
 	}
 	list := strings.Join(terms, ", ")
-	stmt, err := conn.Prepare("SELECT " + list + " FROM " + quote(table) + " WHERE " + strings.Join(present, " AND ") +
+	stmt, err := conn.Prepare("SELECT " + list + " FROM " + sqlite.Quote(table) + " WHERE " + strings.Join(present, " AND ") +
 		" GROUP BY " + list + " HAVING count(*) > 1 ORDER BY " + list + " LIMIT 1")
 	if err != nil {
 		return err
@@ -156,4 +143,14 @@ func explainIndex(conn *sqlite.Conn, client *pgerr.Error, op *raftlog.Operation)
 		client.Detail = string(raftlog.AppendValues(nil, key))
 	}
 	return err
+}
+
+// Duplicate is the raw error for a key that the index with a definition would have twice.
+func Duplicate(definition string, key []types.Value) error {
+	_, terms, _ := sqlite.IndexTerms(definition)
+	name, _ := sqlite.IndexHead(definition)
+	return &pgerr.Error{
+		Code: pgerr.UniqueViolation, Message: "UNIQUE constraint failed: index '" + name + "'", Schema: RawSchema,
+		Constraint: name, Detail: string(raftlog.AppendValues(nil, key[:len(terms)])),
+	}
 }

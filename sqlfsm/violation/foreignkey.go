@@ -1,4 +1,4 @@
-package sqlfsm
+package violation
 
 import (
 	"bytes"
@@ -58,7 +58,7 @@ func oldestFirst(keys []foreignKey) {
 }
 
 // explainForeignKey finds the constraint that failed and its key.
-func explainForeignKey(conn *sqlite.Conn, format raftlog.Version, client *pgerr.Error, again rerun) error {
+func explainForeignKey(conn *sqlite.Conn, format raftlog.Version, client *pgerr.Error, again Rerun) error {
 	keys, err := foreignKeys(conn)
 	if err != nil {
 		return err
@@ -78,7 +78,7 @@ func explainForeignKey(conn *sqlite.Conn, format raftlog.Version, client *pgerr.
 			rows = append(rows, note(c))
 		}
 	})
-	failure := again(asItIs, never)
+	failure := again(AsItIs, never)
 	conn.SetChangeHook(nil)
 	if failure != nil && (sqlite.Classify(failure) != sqlite.Deterministic || !conn.InTransaction()) {
 		return failure
@@ -205,12 +205,12 @@ func present(conn *sqlite.Conn, table string, columns []string, key []types.Valu
 		return false, nil
 	}
 	var sql strings.Builder
-	sql.WriteString("SELECT 1 FROM " + quote(table) + " WHERE ")
+	sql.WriteString("SELECT 1 FROM " + sqlite.Quote(table) + " WHERE ")
 	for i, c := range columns {
 		if i > 0 {
 			sql.WriteString(" AND ")
 		}
-		sql.WriteString(quote(c) + " = ?" + strconv.Itoa(i+1))
+		sql.WriteString(sqlite.Quote(c) + " = ?" + strconv.Itoa(i+1))
 	}
 	stmt, err := conn.Prepare(sql.String())
 	if err != nil {
@@ -227,12 +227,12 @@ func present(conn *sqlite.Conn, table string, columns []string, key []types.Valu
 func danglingKey(conn *sqlite.Conn, key *foreignKey) ([]types.Value, error) {
 	var columns, match, named []string
 	for i, c := range key.childKey {
-		columns = append(columns, "c."+quote(c))
-		match = append(match, "p."+quote(key.parentKey[i])+" = c."+quote(c))
-		named = append(named, "c."+quote(c)+" IS NOT NULL")
+		columns = append(columns, "c."+sqlite.Quote(c))
+		match = append(match, "p."+sqlite.Quote(key.parentKey[i])+" = c."+sqlite.Quote(c))
+		named = append(named, "c."+sqlite.Quote(c)+" IS NOT NULL")
 	}
-	stmt, err := conn.Prepare("SELECT " + strings.Join(columns, ", ") + " FROM " + quote(key.child) + " c WHERE " + strings.Join(named, " AND ") +
-		" AND NOT EXISTS (SELECT 1 FROM " + quote(key.parent) + " p WHERE " + strings.Join(match, " AND ") + ") LIMIT 1")
+	stmt, err := conn.Prepare("SELECT " + strings.Join(columns, ", ") + " FROM " + sqlite.Quote(key.child) + " c WHERE " + strings.Join(named, " AND ") +
+		" AND NOT EXISTS (SELECT 1 FROM " + sqlite.Quote(key.parent) + " p WHERE " + strings.Join(match, " AND ") + ") LIMIT 1")
 	if err != nil {
 		return nil, err
 	}
@@ -246,8 +246,6 @@ func danglingKey(conn *sqlite.Conn, key *foreignKey) ([]types.Value, error) {
 	}
 	return value, nil
 }
-
-func quote(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
 
 func complete(client *pgerr.Error, key *foreignKey, side string, value []types.Value) {
 	client.Table, client.Constraint = key.child, key.name
@@ -310,4 +308,32 @@ func placeKeys(conn *sqlite.Conn, keys []foreignKey) error {
 		failure = errors.Join(failure, err1, err2)
 	}
 	return failure
+}
+
+// Remaining returns the error of the first row that names a key which is not there,
+// or nil: then what SQLite has counted was for constraints that are dropped.
+func Remaining(conn *sqlite.Conn) (*pgerr.Error, error) {
+	keys, err := foreignKeys(conn)
+	if err != nil {
+		return nil, err
+	}
+	oldestFirst(keys)
+	for i := range keys {
+		value, err := danglingKey(conn, &keys[i])
+		if err != nil {
+			return nil, err
+		}
+		if value != nil {
+			client := *ErrDeferred
+			complete(&client, &keys[i], RawReferencing, value)
+			return &client, nil
+		}
+	}
+	conn.ForgiveForeignKeys()
+	return nil, nil
+}
+
+// ErrDeferred is the raw error of a deferred foreign key.
+var ErrDeferred = &pgerr.Error{
+	Code: pgerr.ForeignKeyViolation, Message: foreignKeyText, Schema: RawSchema,
 }
