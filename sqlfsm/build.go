@@ -152,7 +152,7 @@ func (x *executor) dropBuild(b Build) error {
 	if needed, err := stream.Needs(x.conn, b.tree(0)); needed || err != nil { // Its entry has overtaken this one.
 		return err
 	}
-	return cmp.Or(x.dropTrees(b), x.untrack(b, b.name(), b.changed()))
+	return cmp.Or(x.dropTrees(b), x.oldBuild(b).Untrack(b.name(), b.changed()))
 }
 
 // dropTrees drops the tables that Begin has made, if they are there.

@@ -80,7 +80,7 @@ func (x *executor) noteInsert(c *sqlite.Change) {
 		if x.lowest == nil {
 			x.lowest = map[string]int64{}
 		}
-		if !numbersRows(c.Layout()) {
+		if !c.Layout().NumbersRows() {
 			x.lowest[string(c.Table)] = math.MinInt64
 			return
 		}

@@ -107,7 +107,7 @@ func (x *executor) clearTables(op *raftlog.Operation, result *raftlog.StatementR
 		}
 	}
 	if x.log != nil {
-		x.log.foreign = true
+		x.log.Foreign = true
 	}
 	for _, table := range tables {
 		if err := x.spoilBuilds(table, false); err != nil {

@@ -22,7 +22,6 @@ type executor struct {
 	digest      []byte                    // of the last operation, if it was asked for
 	digester    *raftlog.Digester
 	row         []types.Value
-	changes     raftlog.RowChanges
 	how         violation.Manner           // other than violation.AsItIs while a failure is looked into
 	enough      func() bool                // tells whether such a rerun can stop; nil at all other times
 	preparing   bool                       // an operation's own text is being prepared
@@ -30,7 +29,6 @@ type executor struct {
 	vacated     bool                       // and stay so
 	deferring   bool                       // foreign keys are checked at the end
 	unlinks     bool                       // the pages of dropped tables are freed later, which no older release would do
-	staged      []types.Value              // reused by stageExec
 	used        func(sqlite.Access, int64) // told of each table that a write has used, and of how many rows it has changed; may be nil
 	trees       *treewriter.Writer
 	watch       writeWatch
@@ -181,8 +179,8 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 		if x.enough != nil && x.enough() {
 			return violation.ErrEnough
 		}
-		if l := x.log; l != nil && l.overflows && l.refusal != nil {
-			return l.refusal
+		if err := x.log.Err(); err != nil {
+			return err
 		}
 		if captures {
 			if err := x.capture.Before(op); err != nil {
@@ -259,7 +257,7 @@ func (x *executor) run(session uint64, op *raftlog.Operation, result *raftlog.St
 	var err error
 	switch op.Kind {
 	case raftlog.OpStageExec:
-		err = x.stageExec(session, op, result)
+		err = x.stageOf(session, op).Exec(x.execOld, op, result)
 	case raftlog.OpClearTables:
 		err = x.clearTables(op, result)
 	case raftlog.OpKeepPart, raftlog.OpFillTree:
@@ -267,7 +265,7 @@ func (x *executor) run(session uint64, op *raftlog.Operation, result *raftlog.St
 	case raftlog.OpDropBuild:
 		err = x.dropBuild(Build(op.Stage))
 	case raftlog.OpFillIndex, raftlog.OpCatchUpIndex, raftlog.OpAdoptIndex:
-		err = x.buildIndex(op, result)
+		err = x.oldBuild(Build(op.Stage)).Apply(op, result)
 	case raftlog.OpVacateTables:
 		err = x.vacate(op, result)
 	case raftlog.OpAdoptTrees:

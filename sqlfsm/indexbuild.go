@@ -147,7 +147,7 @@ func (x *executor) spoilBuilds(table string, losesColumns bool) error {
 		switch {
 		case err != nil:
 		case losesColumns:
-			err = x.untrack(b)
+			err = x.oldBuild(b).Untrack()
 		default:
 			err = x.conn.Exec("REPLACE INTO " + b.changed() + " (rid) VALUES ('')")
 		}

@@ -78,7 +78,7 @@ func (r *Reader) ImageColumns(table string) (columns []string, tied []bool, err 
 	for i := range layout.Columns {
 		tied = append(tied, layout.Unique[i] || layout.Refers[i])
 	}
-	if numbersRows(layout) {
+	if layout.NumbersRows() {
 		layout.Columns[layout.RowID] = storage.RowID
 	}
 	return layout.Columns, tied, nil

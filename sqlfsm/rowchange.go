@@ -1,6 +1,7 @@
 package sqlfsm
 
 import (
+	"polyreme/sqlfsm/legacy"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/sqlfsm/stream"
 )
@@ -10,7 +11,7 @@ type rowWatch struct {
 	watched   uint64         // how many rows have changed under the hook
 	footprint *footprint     // where the log is applied, else nil
 	capture   *stream.Writer // the same
-	log       *rowLog        // while a prepared transaction is rehearsed, else nil
+	log       *legacy.RowLog // while a prepared transaction is rehearsed, else nil
 	// lowest has the first row that the transaction has inserted, of each table that numbers its rows. It is
 	// kept where numbers is set, which it is with log but while rows only move.
 	lowest  map[string]int64
@@ -27,7 +28,7 @@ func (x *executor) watchRows(before int64) (done func()) {
 		x.conn.SetChangeHook(nil)
 		x.env.Changed = nil
 		if x.log != nil && x.watched == told && x.conn.TotalChanges() != before {
-			x.log.foreign = true
+			x.log.Foreign = true
 		}
 	}
 }
@@ -35,7 +36,7 @@ func (x *executor) watchRows(before int64) (done func()) {
 func (x *executor) rowChange(c *sqlite.Change) {
 	x.watched++
 	if x.log != nil {
-		x.log.note(c, c.Op != sqlite.Insert && x.owns(string(c.Table), c.OldRowID))
+		x.log.Note(c, c.Op != sqlite.Insert && x.owns(string(c.Table), c.OldRowID))
 	}
 	if x.updatesOnce && c.Op != sqlite.Delete && c.Depth() == 0 {
 		x.env.Changed.Add(c.NewRowID, c.Op == sqlite.Update)

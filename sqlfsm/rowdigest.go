@@ -68,16 +68,6 @@ func (d *rowDigest) register(conn *sqlite.Conn) error {
 	})
 }
 
-// appendRow appends the encoding of a row, without its rowid.
-func appendRow(dst []byte, layout *sqlite.Layout, column func(int) types.Value) []byte {
-	for i := range layout.Columns {
-		if i != layout.RowID {
-			dst = raftlog.AppendValue(dst, column(i))
-		}
-	}
-	return dst
-}
-
 // RowHasher computes the hash by which a raftlog.RowChange knows its old row. The zero value is ready.
 type RowHasher struct{ scratch [1024]byte }
 

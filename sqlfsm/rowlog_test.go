@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/legacy"
 )
 
 // rowTables are tables of each kind: with keys of their own, with numbered rows, with keys of
@@ -237,16 +238,16 @@ func TestRowChangesAreStaged(t *testing.T) {
 
 // keepRows has a workspace keep its row changes, as apply does for a prepared transaction.
 func keepRows(w *Workspace) {
-	w.view.executor.log, w.view.executor.numbers = &rowLog{room: math.MaxInt}, true
+	w.view.executor.log, w.view.executor.numbers = &legacy.RowLog{Digest: rowSHA.of, Room: math.MaxInt}, true
 }
 
 // recorded returns the row changes since keepRows; ok is false where they cannot take the place of their statement.
 func recorded(w *Workspace, statement int) (operations []raftlog.Operation, ok bool, err error) {
 	log := w.view.executor.log
 	w.view.executor.log = nil
-	if log.foreign {
+	if log.Foreign {
 		return nil, false, nil
 	}
-	operations, err = w.view.executor.operationsOf(log, statement)
+	operations, err = log.Operations(w.view.executor.conn, statement)
 	return operations, true, err
 }

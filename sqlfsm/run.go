@@ -212,9 +212,9 @@ func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, erro
 	}
 	switch op.Kind {
 	case raftlog.OpStageAppend:
-		return true, a.stageAppend(e.Request.Session, op)
+		return true, x.stageOf(e.Request.Session, op).Append(op, a.applied.clock)
 	case raftlog.OpStagePart:
-		return true, a.stagePart(e.Request.Session, op)
+		return true, x.stageOf(e.Request.Session, op).Part(op, a.applied.clock)
 	case raftlog.OpFillPatch, raftlog.OpApplyPatch:
 		err := a.patch(op)
 		if rowConflict(err) {
@@ -238,7 +238,7 @@ func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, erro
 	case raftlog.OpReturnValues:
 		return true, a.sequences.giveBack(op.Params)
 	case raftlog.OpStageDiscard:
-		return true, x.stageDiscard(stageKey{e.Request.Session, op.Stage})
+		return true, x.stageOf(e.Request.Session, op).Discard()
 	case raftlog.OpExec:
 		err := x.run(e.Request.Session, op, &x.statements[op.Statement], op.Expect != nil)
 		if err != nil || op.Expect == nil {

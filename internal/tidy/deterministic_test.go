@@ -19,7 +19,7 @@ import (
 // applying are the rooms that make what is in the file from what is in the log. They and all
 // rooms that they import may not ask for the time, for randomness or for the environment, nor
 // depend on the order of a map.
-var applying = []string{"sqlfsm", "sqlfsm/treewriter", "sqlfsm/violation", "sqlfsm/advisory", "sqlfsm/xacts", "sqlfsm/stream", "sqlfsm/replay", "logical/changes"}
+var applying = []string{"sqlfsm", "sqlfsm/treewriter", "sqlfsm/violation", "sqlfsm/legacy", "sqlfsm/advisory", "sqlfsm/xacts", "sqlfsm/stream", "sqlfsm/replay", "logical/changes"}
 
 // exempt are files of deterministic rooms that are not part of applying: they
 // look after files and connections.

@@ -76,3 +76,6 @@ func (l *Layout) unique(index *lib.TIndex) {
 		l.Unique[slices.Index(l.Places, int(n))] = true
 	}
 }
+
+// NumbersRows tells whether the table has a column just for its rowids, because none of its keys can be these.
+func (t Layout) NumbersRows() bool { return t.RowID >= 0 && t.Columns[t.RowID] == "rid" }

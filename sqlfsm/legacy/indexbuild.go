@@ -1,4 +1,4 @@
-package sqlfsm
+package legacy
 
 import (
 	"errors"
@@ -20,20 +20,27 @@ import (
 // trackers end the names of the triggers of a tracked build.
 var trackers = [...]string{"_delete", "_update", "_updated", "_inserted"}
 
-// trackedIn returns the builds whose triggers on some tables note the rows that change.
-func trackedIn(conn *sqlite.Conn, tables ...string) (builds []Build, err error) {
-	for _, table := range tables {
-		triggers, err := conn.Triggers(table)
-		if err != nil {
-			return nil, err
-		}
-		for _, name := range triggers {
-			if b, ok := buildNamed(name); ok && name == b.name()+trackers[0] {
-				builds = append(builds, b)
-			}
+// IndexBuild is one such build.
+type IndexBuild struct {
+	Conn *sqlite.Conn
+	Exec Exec
+	// Name begins the names of its triggers. The others are those of its tables.
+	Name, Keys, Parts, Changed string
+	// Untracked tells that writes fire no triggers any more.
+	Untracked bool
+	// Lost is the error for a build that cannot end well.
+	Lost error
+}
+
+// Tracking returns the names of the builds whose triggers on a table note the rows that change.
+func Tracking(conn *sqlite.Conn, table string) (builds []string, err error) {
+	triggers, err := conn.Triggers(table)
+	for _, trigger := range triggers {
+		if name, ok := strings.CutSuffix(trigger, trackers[0]); ok {
+			builds = append(builds, name)
 		}
 	}
-	return builds, nil
+	return builds, err
 }
 
 // newIndex is an index that is being built. Its terms and its predicate are SQL.
@@ -66,34 +73,33 @@ func repeated(text string, n int, separator string) string {
 	return strings.Join(items, separator)
 }
 
-// buildIndex is OpFillIndex, OpCatchUpIndex and OpAdoptIndex.
-func (x *executor) buildIndex(op *raftlog.Operation, result *raftlog.StatementResult) (err error) {
-	b := Build(op.Stage)
-	keys, err := x.keysOf(b)
+// Apply is OpFillIndex, OpCatchUpIndex and OpAdoptIndex.
+func (b IndexBuild) Apply(op *raftlog.Operation, result *raftlog.StatementResult) (err error) {
+	keys, err := b.keysOf()
 	if err != nil {
 		return err
 	}
 	switch i := parseIndex(op.SQL); {
 	case op.Kind == raftlog.OpFillIndex && len(op.Params) >= max(op.Sets, 1):
-		return x.fillIndex(keys, op.Params, len(op.Params)/max(op.Sets, 1), result)
+		return b.fillIndex(keys, op.Params, len(op.Params)/max(op.Sets, 1), result)
 	case len(op.Params) != 1 || len(i.terms) == 0:
 	case op.Kind == raftlog.OpCatchUpIndex:
-		result.Changed, err = x.catchUp(b, keys, i, op.Params[0].Int64())
+		result.Changed, err = b.catchUp(keys, i, op.Params[0].Int64())
 		return err
 	case op.Kind == raftlog.OpAdoptIndex:
-		return x.adopt(b, keys, i, op)
+		return b.adopt(keys, i, op)
 	}
 	return pgerr.New(pgerr.ProtocolViolation, "an operation of an index build is malformed")
 }
 
 // keysOf returns the table that has the keys of a build, and lets the next statements store NULL in it.
-func (x *executor) keysOf(b Build) (table string, err error) {
-	for _, table := range [...]string{b.tree(0), b.name()} { // The second is that of format 6.
-		if there, err := x.conn.AllowNullKeys(table); there || err != nil {
+func (b IndexBuild) keysOf() (table string, err error) {
+	for _, table := range [...]string{b.Keys, b.Name} { // The second is that of format 6.
+		if there, err := b.Conn.AllowNullKeys(table); there || err != nil {
 			return table, err
 		}
 	}
-	return "", ErrBuildLost
+	return "", b.Lost
 }
 
 // whereKey is what follows SELECT or DELETE for a key of so many values in a table of keys, and its rowid.
@@ -102,23 +108,23 @@ func whereKey(keys string, values int) string {
 }
 
 // catchUp brings the keys of up to so many changed rows up to date, or of all for a negative number.
-func (x *executor) catchUp(b Build, keys string, i newIndex, most int64) (rows int64, err error) {
-	if builds, err := trackedIn(x.conn, i.table); err != nil {
+func (b IndexBuild) catchUp(keys string, i newIndex, most int64) (rows int64, err error) {
+	if builds, err := Tracking(b.Conn, i.table); err != nil {
 		return 0, err
-	} else if !slices.Contains(builds, b) || x.marksRowIDs { // The writes of format 8 fire no triggers.
-		return 0, ErrBuildLost
+	} else if !slices.Contains(builds, b.Name) || b.Untracked {
+		return 0, b.Lost
 	}
-	conn, n := x.conn, len(i.terms)
-	next, forget := "SELECT * FROM "+b.changed()+" ORDER BY rid LIMIT 1", "DELETE FROM "+b.changed()+" WHERE rid = ?1"
+	conn, n := b.Conn, len(i.terms)
+	next, forget := "SELECT * FROM "+b.Changed+" ORDER BY rid LIMIT 1", "DELETE FROM "+b.Changed+" WHERE rid = ?1"
 	remove, present, insert := "DELETE"+whereKey(keys, n), i.query("rowid = ?1"), "INSERT INTO "+keys+" VALUES ("+repeated("?#", n+1, ", ")+")"
 	taken := "SELECT 1 FROM " + keys + " AS k WHERE " + repeated("k# = ?#", n, " AND ") +
-		" AND NOT EXISTS (SELECT 1 FROM " + b.changed() + " AS c WHERE c.rid = k.rid)"
+		" AND NOT EXISTS (SELECT 1 FROM " + b.Changed + " AS c WHERE c.rid = k.rid)"
 	for ; rows != most; rows++ {
 		old, err := conn.QueryRow(next)
 		if old == nil {
 			return rows, err
-		} else if old[n].Kind != types.Int { // spoilBuilds
-			return rows, ErrBuildLost
+		} else if old[n].Kind != types.Int { // The table has been emptied.
+			return rows, b.Lost
 		}
 		if err := errors.Join(conn.Run(remove, old...), conn.Run(forget, old[n])); err != nil {
 			return rows, err
@@ -145,54 +151,77 @@ func (x *executor) catchUp(b Build, keys string, i newIndex, most int64) (rows i
 
 // adopt is OpAdoptIndex. The conditions of its entry say that the keys are right. As a net beneath these it looks for the
 // keys of the first and the last row, which would show other values in a new column, or other numbers of new rows.
-func (x *executor) adopt(b Build, keys string, i newIndex, op *raftlog.Operation) error {
+func (b IndexBuild) adopt(keys string, i newIndex, op *raftlog.Operation) error {
 	if op.Params[0].Bool() {
-		if _, err := x.catchUp(b, keys, i, -1); err != nil {
+		if _, err := b.catchUp(keys, i, -1); err != nil {
 			return err
 		}
-		if err := x.untrack(b, b.changed()); err != nil {
+		if err := b.Untrack(b.Changed); err != nil {
 			return err
 		}
-		if _, err := x.conn.AllowNullKeys(keys); err != nil {
+		if _, err := b.Conn.AllowNullKeys(keys); err != nil {
 			return err
 		}
 	}
 	for _, end := range [...]string{"min", "max"} {
-		key, err := x.conn.QueryRow(i.query("rowid = (SELECT " + end + "(rowid) FROM " + i.table + ")"))
+		key, err := b.Conn.QueryRow(i.query("rowid = (SELECT " + end + "(rowid) FROM " + i.table + ")"))
 		if err != nil {
 			return err
 		} else if key == nil {
 			continue
 		}
-		if found, err := x.conn.QueryRow("SELECT 1"+whereKey(keys, len(i.terms)), key...); err != nil {
+		if found, err := b.Conn.QueryRow("SELECT 1"+whereKey(keys, len(i.terms)), key...); err != nil {
 			return err
 		} else if found == nil {
-			return ErrBuildLost
+			return b.Lost
 		}
 	}
-	if keys == b.tree(0) {
-		if err := x.conn.UnlinkTables([]string{b.parts()}); err != nil {
+	if keys == b.Keys {
+		if err := b.Conn.UnlinkTables([]string{b.Parts}); err != nil {
 			return err
 		}
 	}
-	return x.conn.AdoptIndex(keys, op.SQL)
+	return b.Conn.AdoptIndex(keys, op.SQL)
 }
 
-// untrack drops the triggers of a build and some of its tables, as far as they are there.
-func (x *executor) untrack(b Build, tables ...string) error {
+// Untrack drops the triggers of a build and some of its tables, as far as they are there.
+func (b IndexBuild) Untrack(tables ...string) error {
 	for _, t := range trackers {
-		if err := x.conn.Exec("DROP TRIGGER IF EXISTS " + b.name() + t); err != nil {
+		if err := b.Conn.Exec("DROP TRIGGER IF EXISTS " + b.Name + t); err != nil {
 			return err
 		}
 	}
 	for _, table := range tables {
-		there, err := x.conn.HasTable(table)
+		there, err := b.Conn.HasTable(table)
 		if there {
-			err = x.conn.UnlinkTables([]string{table})
+			err = b.Conn.UnlinkTables([]string{table})
 		}
 		if err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// fillValuesMax is how many values one statement of fillIndex stores.
+const fillValuesMax = 200
+
+// fillIndex stores keys that are in order, of so many values each. A statement takes several: within it SQLite stays at the end of the tree,
+// and does not search that for each.
+func (b IndexBuild) fillIndex(table string, keys []types.Value, width int, result *raftlog.StatementResult) error {
+	for _, rows := range []int{max(1, fillValuesMax/width), 1} {
+		sets := len(keys) / (rows * width)
+		if sets == 0 {
+			continue
+		}
+		sql := "INSERT INTO " + table + " VALUES " + repeated("("+repeated("?", width, ", ")+")", rows, ", ")
+		if err := b.Exec(&raftlog.Operation{Kind: raftlog.OpExec, SQL: sql, Params: keys[:sets*rows*width], Sets: sets}, result); err != nil {
+			return err
+		}
+		keys = keys[sets*rows*width:]
+	}
+	if len(keys) > 0 {
+		return pgerr.New(pgerr.ProtocolViolation, "an operation of an index build is malformed")
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package sqlfsm
+package legacy
 
 import (
 	"cmp"
@@ -28,14 +28,17 @@ import (
 // all go, and come again. The transaction's own rows would lose their place so, and change one
 // after the other, as the statement changed them.
 
-// rowLog keeps what a statement does to rows.
-type rowLog struct {
+// RowLog keeps what a statement does to rows.
+type RowLog struct {
+	// Digest computes raftlog.RowSHA. scratch is memory that it may use.
+	Digest func(row []types.Value, scratch []byte) int64
+
 	tables    []*tableChanges
 	values    []byte        // encoded
-	room      int           // bytes that they may take
+	Room      int           // bytes that they may take
 	overflows bool          // they would take more
-	refusal   error         // if not nil, ends the operation then
-	foreign   bool          // something else has changed, too: a system table, or a table as a whole
+	Refusal   error         // if not nil, ends the operation then
+	Foreign   bool          // something else has changed, too: a system table, or a table as a whole
 	old       []types.Value // of the row that changes now
 }
 
@@ -43,7 +46,7 @@ type rowLog struct {
 const rowBytes = 24
 
 // size is about what the rows take in an entry.
-func (l *rowLog) size() int {
+func (l *RowLog) size() int {
 	n := len(l.values)
 	for _, t := range l.tables {
 		n += rowBytes * len(t.Rows)
@@ -58,7 +61,7 @@ type tableChanges struct {
 	Rows []changedRow // in the order of their first changes
 
 	name    string
-	log     *rowLog
+	log     *RowLog
 	places  map[int64]int // in Rows, by rowid; nil while no row can have come twice
 	highest int64         // rowid so far
 	sets    []bool        // columns that an UPDATE has given another value
@@ -71,14 +74,14 @@ type changedRow struct {
 	Own           bool // it was found, but the transaction had inserted it, and its table numbers its rows
 
 	digest     int64 // of what was found
-	start, end int   // of what stays, in rowLog.values
+	start, end int   // of what stays, in RowLog.values
 }
 
 // rowRoom is how much memory is ready for the values of the next row, and for computing its digest.
 const rowRoom = 256
 
-// note takes down a change. own is changedRow.Own.
-func (l *rowLog) note(c *sqlite.Change, own bool) {
+// Note takes down a change. own is changedRow.Own.
+func (l *RowLog) Note(c *sqlite.Change, own bool) {
 	if !l.hasRoom() {
 		return
 	}
@@ -87,7 +90,7 @@ func (l *rowLog) note(c *sqlite.Change, own bool) {
 	}
 	switch t := l.table(c); {
 	case t == nil:
-		l.foreign = true
+		l.Foreign = true
 	case c.Op == sqlite.Insert:
 		start := len(l.values)
 		l.values = appendRow(l.values, &t.Layout, func(i int) types.Value { return c.New(t.Places[i]) })
@@ -97,14 +100,25 @@ func (l *rowLog) note(c *sqlite.Change, own bool) {
 	}
 }
 
+// Err returns the Refusal of a log that has overflowed. It takes nil.
+func (l *RowLog) Err() error {
+	if l == nil || !l.overflows {
+		return nil
+	}
+	return l.Refusal
+}
+
+// IsWhole tells whether the log has all that has changed.
+func (l *RowLog) IsWhole() bool { return l.hasRoom() && !l.Foreign }
+
 // hasRoom comes before each row.
-func (l *rowLog) hasRoom() bool {
-	l.overflows = l.overflows || l.size() > l.room
+func (l *RowLog) hasRoom() bool {
+	l.overflows = l.overflows || l.size() > l.Room
 	return !l.overflows
 }
 
 // table returns the rows of the table that changes, nil for one of the system.
-func (l *rowLog) table(c *sqlite.Change) *tableChanges {
+func (l *RowLog) table(c *sqlite.Change) *tableChanges {
 	for _, t := range l.tables {
 		if t.name == string(c.Table) {
 			return t
@@ -121,7 +135,7 @@ func (l *rowLog) table(c *sqlite.Change) *tableChanges {
 }
 
 // change notes an UPDATE or DELETE.
-func (l *rowLog) change(t *tableChanges, c *sqlite.Change, own bool) {
+func (l *RowLog) change(t *tableChanges, c *sqlite.Change, own bool) {
 	l.old = slices.Grow(l.old[:0], len(t.Columns))
 	for i := range t.Columns {
 		if i != t.RowID {
@@ -130,7 +144,7 @@ func (l *rowLog) change(t *tableChanges, c *sqlite.Change, own bool) {
 	}
 	at, start := t.find(c.OldRowID), len(l.values)
 	if at < 0 {
-		at = t.add(changedRow{Before: c.OldRowID, After: c.OldRowID, Found: true, Own: own, digest: rowSHA.of(l.old, l.values[start:])})
+		at = t.add(changedRow{Before: c.OldRowID, After: c.OldRowID, Found: true, Own: own, digest: l.Digest(l.old, l.values[start:])})
 	}
 	row := &t.Rows[at]
 	if row.Stays = c.Op == sqlite.Update; !row.Stays {
@@ -189,10 +203,10 @@ func (t *tableChanges) add(row changedRow) int {
 	return len(t.Rows) - 1
 }
 
-// operationsOf returns the changes of a log as operations of a client statement.
-func (x *executor) operationsOf(l *rowLog, statement int) (operations []raftlog.Operation, err error) {
+// Operations returns the changes as operations of a client statement.
+func (l *RowLog) Operations(conn *sqlite.Conn, statement int) (operations []raftlog.Operation, err error) {
 	for _, t := range l.tables {
-		w := rowWriter{tableChanges: t, conn: x.conn, changes: &x.changes, statement: statement}
+		w := rowWriter{tableChanges: t, conn: conn, changes: new(raftlog.RowChanges), statement: statement}
 		if err := w.write(); err != nil {
 			return nil, err
 		}
@@ -200,12 +214,6 @@ func (x *executor) operationsOf(l *rowLog, statement int) (operations []raftlog.
 	}
 	return operations, nil
 }
-
-// numbersRows tells whether a table numbers its rows.
-func numbersRows(t sqlite.Layout) bool { return t.RowID >= 0 && t.Columns[t.RowID] == rowNumber }
-
-// rowNumber is the column in which tables without a key that could do so number their rows.
-const rowNumber = "rid"
 
 // rowWriter makes operations of the rows of a table.
 type rowWriter struct {
@@ -294,7 +302,7 @@ func (w *rowWriter) found(params []types.Value, row *changedRow, own bool) []typ
 // add makes the operation of a change of so many rows.
 func (w *rowWriter) add(c raftlog.RowChange, rows int, params []types.Value) {
 	if c.Relation = w.Relation; c.Action != raftlog.Insert {
-		c.Hash, c.Old = rowSHA.RowHash, withoutRowID(w.Columns, &w.Layout)
+		c.Hash, c.Old = raftlog.RowSHA, withoutRowID(w.Columns, &w.Layout)
 	}
 	op := w.changes.Operation(c)
 	op.Statement, op.Sets, op.Params = w.statement, rows, params
@@ -362,7 +370,7 @@ func (w *rowWriter) insert(rows []changedRow) error {
 		if err := w.read(&rows[i], row); err != nil {
 			return err
 		}
-		if !rows[i].Found && numbersRows(w.Layout) {
+		if !rows[i].Found && w.NumbersRows() {
 			row[w.RowID] = types.Value{}
 		}
 	}
@@ -394,35 +402,12 @@ func withoutRowID[T any](columns []T, layout *sqlite.Layout) []T {
 	return slices.Concat(columns[:layout.RowID], columns[layout.RowID+1:])
 }
 
-// rehearseByHook is rehearse up to format 7.
-func (t *twoPhase) rehearseByHook(e *raftlog.Entry) (result raftlog.Result, kept []types.Value, err error) {
-	log := &rowLog{room: preparedBytesMax}
-	if t.format.Has(raftlog.PreparedLocks) {
-		log.refusal = ErrTooLargeToPrepare
+// appendRow appends the encoding of a row, without its rowid.
+func appendRow(dst []byte, layout *sqlite.Layout, column func(int) types.Value) []byte {
+	for i := range layout.Columns {
+		if i != layout.RowID {
+			dst = raftlog.AppendValue(dst, column(i))
+		}
 	}
-	t.executor.log = log
-	result, err = t.try(e)
-	if t.executor.log = nil; err != nil || result.Status != raftlog.Applied {
-		return result, nil, err
-	}
-	ok := log.hasRoom() && !log.foreign
-	rows, err := t.executor.operationsOf(log, 0)
-	changes := raftlog.Entry{Moment: e.Moment, Settings: e.Settings, Dependencies: e.Dependencies, Rehearsed: true, Operations: rows}
-	format := raftlog.Version5
-	if t.format.Has(raftlog.Slots) { // the change stream has to know which rows only move
-		format = raftlog.Version6
-	}
-	kept = []types.Value{types.BlobValue(raftlog.EncodeEntryAs(format, &changes)), {}}
-	var steps int64
-	for i := range e.Operations {
-		steps += e.Operations[i].StepsMax
-	}
-	if slices.ContainsFunc(e.Operations, func(op raftlog.Operation) bool { return op.Read }) {
-		kept[1] = types.BlobValue(raftlog.EncodeEntryAs(raftlog.Version5, e))
-		ok = ok && steps <= preparedStepsMax && len(kept[1].Bytes) <= preparedBytesMax
-	}
-	if !ok {
-		result = failed(0, ErrTooLargeToPrepare)
-	}
-	return result, kept, err
+	return dst
 }
