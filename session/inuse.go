@@ -103,7 +103,9 @@ func (s *Session) needsUnused(p *plans.Plan) (command string, tables []uint32) {
 		}
 	case *ast.CreateStmt:
 		if t.PartitionOf != nil && changed(t.PartitionOf) != nil {
-			return "CREATE TABLE .. PARTITION OF", tables[:1]
+			return "CREATE TABLE .. PARTITION OF", append(tables[:1], slices.DeleteFunc(tables[1:], func(oid uint32) bool { // A default partition takes fewer rows now.
+				return !plans.DemandsMore(p.Catalog.RelationByOID(oid), p.Catalog, p.NewCatalog)
+			})...)
 		}
 	}
 	for _, oid := range p.Changes {

@@ -40,6 +40,7 @@ func TestLostLocksMeetEachCondition(t *testing.T) {
 		{"new_exclusion", "INSERT INTO r VALUES (1), (1)", "ALTER TABLE rest ADD EXCLUDE (n WITH =)"},
 		{"new_parent", "INSERT INTO r VALUES (9)", "ALTER TABLE rest ADD FOREIGN KEY (n) REFERENCES q"},
 		{"new_child", "DELETE FROM q", "INSERT INTO r VALUES (1); ALTER TABLE rest ADD FOREIGN KEY (n) REFERENCES q"},
+		{"validation", "ALTER TABLE p ADD CONSTRAINT k CHECK (n > 0) NOT VALID; ALTER TABLE p VALIDATE CONSTRAINT k", "INSERT INTO p VALUES (3, -1)"},
 		{"unchanged_table", "ALTER TABLE p ADD CHECK (n > 0)", "INSERT INTO p VALUES (3, -1)"},
 	}
 	dir := t.TempDir()

@@ -191,7 +191,7 @@ func (c *changing) testAll(changes func(*catalog.Column) bool) {
 		}
 	}
 	for _, k := range constraints {
-		if k.Kind == catalog.ForeignKey && k.Match == 'f' && len(k.Columns) > 1 && setsAny(rel, k.Columns, gets) {
+		if k.Kind == catalog.ForeignKey && k.Match == 'f' && len(k.Columns) > 1 && !c.names.Options.Replica && setsAny(rel, k.Columns, gets) {
 			others.matchFull(k)
 		}
 	}

@@ -101,7 +101,7 @@ func (l *tallies) follow(cat *catalog.Catalog) error {
 		}
 		was, is := t.committed.RelationByOID(t.Table.OID), cat.RelationByOID(t.Table.OID)
 		if !plans.SameColumns(was, is) || !plans.SameFields(was, t.committed, cat) ||
-			t.Rows() > 0 && (!plans.SameRows(was, is) || plans.DemandsMore(was, t.committed, cat)) {
+			t.Rows() > 0 && (!plans.SameRows(was, is) || plans.Lockable(was) && plans.DemandsMore(was, t.committed, cat)) {
 			return catalog.ErrConflict
 		}
 		t.committed = cat

@@ -495,9 +495,8 @@ func alterTable(s *ast.AlterTableStmt) ddlLocks {
 // modeFor is the lock of a relation that the statement gives a new version.
 func (d ddlLocks) modeFor(was *catalog.Relation, before, after *catalog.Catalog) locks.Mode {
 	is := after.RelationByOID(was.OID)
-	referring := len(after.ReferencingForeignKeys(was.OID)) - len(before.ReferencingForeignKeys(was.OID))
 	switch {
-	case is == nil, referring < 0:
+	case is == nil, gainsReferrer(was.OID, after, before):
 		return locks.AccessExclusive
 	case (was.Bound != nil || is.Bound != nil) && before.Edit().PartitionConstraint(was) != after.Edit().PartitionConstraint(is):
 		return locks.AccessExclusive // it may take other rows now
@@ -507,7 +506,7 @@ func (d ddlLocks) modeFor(was *catalog.Relation, before, after *catalog.Catalog)
 		return d.mode
 	case was.Stored() && !SameFields(was, before, after):
 		return locks.Exclusive // Its rows are written anew, which PostgreSQL need not do.
-	case referring > 0, !reflect.DeepEqual(was.Sequence, is.Sequence):
+	case gainsReferrer(was.OID, before, after), !reflect.DeepEqual(was.Sequence, is.Sequence):
 		return locks.ShareRowExclusive
 	}
 	return d.others

@@ -52,7 +52,7 @@ func (s Snapshot) isEmptied(table uint32) bool { return slices.Contains(s.Emptie
 
 // Allows tells whether a statement whose plan cannot run on the snapshot may be planned for the schema of that.
 func (s Snapshot) Allows(p *Plan) bool {
-	return !slices.ContainsFunc(p.Touches, s.isEmptied) && !p.Private && !s.losesParents(p)
+	return !slices.ContainsFunc(p.Touches, s.isEmptied) && !p.Private && !s.losesParents(p) && (p.Modify == nil || !s.testsOtherwise(p.Catalog))
 }
 
 // keepsPartition tells whether a partition of a table has begun to be detached since the snapshot, which still sees it.

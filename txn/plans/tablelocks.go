@@ -127,39 +127,11 @@ func Lockable(r *catalog.Relation) bool {
 	return r != nil && (!r.System || r.OfLargeObjects()) && !r.IsTemporary() && r.Index == nil && r.On() == 0
 }
 
-// SameRows tells whether rows that were written for one definition of a table are right for another. Either
+// SameRows tells whether rows that were written for one definition of a table fit another, whatever that DemandsMore of them. Either
 // may be nil.
 func SameRows(was, is *catalog.Relation) bool {
 	return was == is || SameColumns(was, is) && slices.Equal(was.Parents, is.Parents) && alike(was.Triggers, is.Triggers) &&
-		slices.Equal(was.HiddenColumns(), is.HiddenColumns()) &&
-		!slices.ContainsFunc(is.Constraints, func(k *catalog.Constraint) bool {
-			old := was.ConstraintByOID(k.OID)
-			return old == nil && !is.Detaching || old != nil && old.NotEnforced != k.NotEnforced // The new check of DETACH only repeats the bounds.
-		})
-}
-
-// DemandsMore tells whether other objects ask more of the rows of a table in a later catalog: its domains, the partitions beside it, or the foreign keys
-// that refer to it. Only the writer of a row tests these. The table may be nil, and otherwise has the same columns in both catalogs.
-func DemandsMore(was *catalog.Relation, before, after *catalog.Catalog) bool {
-	if !Lockable(was) || was.Version == after.VersionOf(was.OID) {
-		return false
-	}
-	is := after.RelationByOID(was.OID)
-	stricter := func(c *catalog.Column) bool {
-		if c.Domain == 0 || c.Dropped {
-			return false
-		}
-		old, now := before.Domain(c.Domain), after.Domain(c.Domain)
-		return now.NotNull() && !old.NotNull() || slices.ContainsFunc(now.Checks(), func(k *catalog.Constraint) bool {
-			return k.Validated && !slices.ContainsFunc(old.Checks(), func(known *catalog.Constraint) bool { return known.OID == k.OID && known.Validated })
-		})
-	}
-	isNew := func(k catalog.ForeignKeyRef) bool {
-		_, old := before.ConstraintByOID(k.Constraint.OID)
-		return old == nil || old.NotEnforced && !k.Constraint.NotEnforced
-	}
-	return slices.ContainsFunc(is.Columns, stricter) || slices.ContainsFunc(after.ReferencingForeignKeys(is.OID), isNew) ||
-		is.Bound != nil && !is.Detaching && before.Edit().PartitionConstraint(was) != after.Edit().PartitionConstraint(is)
+		slices.Equal(was.HiddenColumns(), is.HiddenColumns())
 }
 
 // SameColumns is SameRows for rows that were only read.
