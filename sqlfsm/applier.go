@@ -325,7 +325,9 @@ func (a *applier) proposal(encoded []byte) (raftlog.Result, error) {
 	}
 	a.format = raftlog.Version(encoded[0])
 	a.advisory.Format, a.executor.unlinks = a.format, a.applied.version.Has(raftlog.UnlinkedTrees)
-	a.writer.env.Format, a.executor.marksRowIDs = a.applied.version, a.applied.version.Has(raftlog.TreeWrites)
+	a.executor.marksRowIDs = a.applied.version.Has(raftlog.TreeWrites)
+	// Apply evaluates expressions only for what an older format has left. A transaction that was prepared then must still pass its checks.
+	a.writer.env.Format = min(a.applied.version, raftlog.Version7)
 	return a.decide(&a.entry)
 }
 

@@ -21,6 +21,9 @@ func (a *applier) raiseTo(next raftlog.Version) error {
 	if err := raftlog.CheckVersion("the cluster", next, a.store.config.Knows); err != nil || next <= a.applied.version {
 		return err
 	}
+	for _, p := range a.prepared.all { // Functions may give other results now, so each node has to try them again as a restarted one would.
+		p.tables = nil
+	}
 	if a.applied.version = next; next.Has(raftlog.TreeWrites) {
 		if err := a.writer.conn.Exec(treewriter.MarksTable); err != nil {
 			return err

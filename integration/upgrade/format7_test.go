@@ -27,3 +27,18 @@ func TestOldIndexesOverRegexps(t *testing.T) {
 	}
 	sqltest.Expect(t, n.Connect(), "REINDEX TABLE t; SET enable_seqscan = off; SELECT url FROM t WHERE "+scheme+" = 'https'", "https://x")
 }
+
+// A transaction that was prepared under the old matches of a regular expression holds nobody up, and commits.
+func TestPreparedUnderOldRegexps(t *testing.T) {
+	t.Parallel()
+	n := harness.StartProgram(t, releaseOf(raftlog.Version7).binary(t), 1).Nodes[0]
+	n.MustQuery("CREATE TABLE other (n int); CREATE TABLE t (s text CHECK (substring(s FROM '(a|ab)b?c') = 'a'))")
+	n.MustQuery("BEGIN; INSERT INTO t VALUES ('abc'); PREPARE TRANSACTION 'p'")
+	restart(n, current(t))
+	waitUpgraded(t, n)
+	c := n.Connect()
+	sqltest.Expect(t, c, "SET statement_timeout = '20s'", "")
+	sqltest.Expect(t, c, "INSERT INTO other VALUES (1)", "")
+	sqltest.Expect(t, c, "COMMIT PREPARED 'p'", "")
+	sqltest.Expect(t, c, "SELECT substring(s FROM '(a|ab)b?c') FROM t", "ab")
+}
