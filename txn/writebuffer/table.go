@@ -140,6 +140,9 @@ func (t *Table) change(c *Change, kind flags) error {
 	if err := b.log.Append(b.record); err != nil {
 		return err
 	}
+	if v.Deleted() && t.created { // It hides no stored row.
+		b.garbage += int64(len(b.record))
+	}
 	t.noteWritten(span{at, b.End()})
 	t.last, t.replaces = max(t.last, c.RowID), t.replaces || v.Found() || !v.First()
 	t.rows.add(entry{rowid: c.RowID, seq: at, deleted: v.Deleted()})
@@ -159,7 +162,9 @@ func (t *Table) lastVersion(rowid int64, kind flags) (*Version, error) {
 	if _, err := b.previous.read(last.seq); err != nil {
 		return nil, err
 	}
-	b.garbage += int64(v.bytes)
+	if !v.Deleted() || !t.created {
+		b.garbage += int64(v.bytes)
+	}
 	v.flags, v.previous = kind|v.flags&isWhole, last.seq
 	for i := 0; kind != isFound && i < len(v.cells); i++ {
 		b.garbage += v.cells[i].long
