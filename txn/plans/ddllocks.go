@@ -62,7 +62,12 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 		l.ofNewParents(l.cat.RelationByOID(oid), st.NewCatalog.RelationByOID(oid))
 	}
 	for _, oid := range l.asNamed(st, st.Changes) {
-		if was := l.cat.RelationByOID(oid); was != nil && was.On() != 0 {
+		if was := l.cat.RelationByOID(oid); isRespelled(stmt, was, st.NewCatalog.RelationByOID(oid)) {
+			owner := l.cat.RelationByOID(cmp.Or(was.On(), oid))
+			if SameColumns(owner, st.NewCatalog.RelationByOID(owner.OID)) { // Otherwise it gets a stronger lock in its turn.
+				l.add(owner.OID, locks.ShareUpdateExclusive)
+			}
+		} else if was != nil && was.On() != 0 {
 			l.add(was.On(), d.mode)
 		} else if was != nil {
 			l.add(oid, d.modeFor(was, l.cat, st.NewCatalog))
@@ -423,6 +428,8 @@ func ddlOf(stmt ast.Stmt) ddlLocks {
 		return on(s.Rel, unless(s.Concurrently, locks.Exclusive, locks.AccessExclusive))
 	case *ast.RenameStmt:
 		return on(s.Rel, unless(s.Object == ast.ObjectIndex, locks.ShareUpdateExclusive, locks.AccessExclusive))
+	case *ast.AlterObjectSchemaStmt:
+		return on(s.Rel, locks.AccessExclusive)
 	case *ast.CreateTrigStmt:
 		return on(s.Rel, locks.ShareRowExclusive)
 	case *ast.AlterSeqStmt:
@@ -490,6 +497,16 @@ func alterTable(s *ast.AlterTableStmt) ddlLocks {
 	}
 	d.names = append([]lockedName{{rel: s.Rel, mode: d.mode}}, others...)
 	return d
+}
+
+// isRespelled tells whether a statement only puts new names into the text of a view, a rule or a policy. That must not wait for their readers, who
+// lock these first and then wait for the renamed table.
+func isRespelled(stmt ast.Stmt, was, is *catalog.Relation) bool {
+	switch stmt.(type) {
+	case *ast.RenameStmt, *ast.AlterObjectSchemaStmt:
+		return was != nil && was.View != nil && SameColumns(was, is) && was.View.SQL != is.View.SQL
+	}
+	return false
 }
 
 // modeFor is the lock of a relation that the statement gives a new version.
