@@ -48,9 +48,7 @@ func (r *Relation) uses(in *Catalog) []uint32 {
 	}
 	for _, c := range r.Columns {
 		used = append(used, UsedRelations(c.Default)...)
-		if of := in.Composite(c.Type); of != nil {
-			used = append(used, of.OID)
-		}
+		used = in.appendComposites(used, c.Type)
 	}
 	if of := in.Composite(types.OID(r.OfType)); of != nil {
 		used = append(used, of.OID)
@@ -59,11 +57,42 @@ func (r *Relation) uses(in *Catalog) []uint32 {
 		for _, d := range r.View.Depends {
 			used = append(used, d.Relation)
 		}
+		used = append(used, in.CompositesOf(r.View)...)
 	}
 	if r.Sequence != nil && r.Sequence.OwnedBy != 0 {
 		used = append(used, r.Sequence.OwnedBy)
 	}
 	return used
+}
+
+// CompositesOf returns the relations whose row types a view names, or finds in the columns that it reads.
+func (c *Catalog) CompositesOf(v *View) (list []uint32) {
+	for _, oid := range UsedTypes(v.SQL) {
+		list = c.appendComposites(list, oid)
+	}
+	for _, d := range v.Depends {
+		if r := c.RelationByOID(d.Relation); r != nil && r.ColumnByNum(d.Column) != nil {
+			list = c.appendComposites(list, r.ColumnByNum(d.Column).Type)
+		}
+	}
+	return list
+}
+
+// appendComposites appends the relations whose rows are within the values of a type, at any depth.
+func (c *Catalog) appendComposites(list []uint32, of types.OID) []uint32 {
+	first := len(list)
+	add := func(of types.OID) {
+		if r := c.Composite(of); r != nil && !slices.Contains(list[first:], r.OID) {
+			list = append(list, r.OID)
+		}
+	}
+	add(of)
+	for i := first; i < len(list); i++ {
+		for _, attribute := range c.RelationByOID(list[i]).LiveColumns() {
+			add(attribute.Type)
+		}
+	}
+	return list
 }
 
 // Changed returns the relations, schemas, types and functions that are changed, made or dropped, in order.

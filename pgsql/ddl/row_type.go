@@ -142,9 +142,7 @@ func (d *Planner) checkRowTypes(next *catalog.Catalog, changed []*catalog.Relati
 				d.checkDomainOver(next, t, r)
 			}
 		}
-		if r.Kind == catalog.KindComposite {
-			d.checkViewsOf(next, r)
-		}
+		d.checkViewsOf(next, r)
 		d.checkConstantsOf(next, r)
 	}
 }
@@ -168,10 +166,10 @@ func (d *Planner) checkDomainOver(next *catalog.Catalog, t *catalog.Type, r *cat
 	}
 }
 
-// checkViewsOf fails unless the views that name a composite type can be read with the attributes that it has now.
+// checkViewsOf fails unless the views that have values of a row type can be read with the attributes that it has now.
 func (d *Planner) checkViewsOf(next *catalog.Catalog, r *catalog.Relation) {
 	for _, view := range next.Relations() {
-		if view.View == nil || view.System || !namesType(view.View.SQL, next.TypeByOID(types.OID(r.RowType))) {
+		if view.View == nil || view.System || !slices.Contains(next.CompositesOf(view.View), r.OID) {
 			continue
 		}
 		if analyzed(next, func(a *analyze.Analyzer) { a.StoredQuery(view.View.SQL) }) != nil {
