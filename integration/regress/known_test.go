@@ -23,7 +23,7 @@ func markOf(sql string, a Answer) string {
 	text := fmt.Appendln(nil, sql, a.Notices, a.Code, a.Message)
 	for _, r := range a.Results {
 		text = fmt.Appendln(text, r.Names, r.Tag)
-		if r.Volatile == nil {
+		if r.Volatile == nil && len(r.Names) > 0 { // A recording from the cache has nil for an empty list.
 			text = fmt.Appendln(text, r.Rows)
 		}
 	}
