@@ -1,6 +1,9 @@
 package sqlfsm
 
 import (
+	"bytes"
+	"maps"
+	"slices"
 	"strconv"
 
 	"polyreme/pgsql/catalog"
@@ -34,6 +37,27 @@ func (r *Reader) Digest(condition *raftlog.Operation) ([]byte, error) {
 	x := executor{conn: r.Conn, env: r.Env}
 	err := x.exec(condition, new(raftlog.StatementResult), true)
 	return x.digest, r.Err(err)
+}
+
+// SequencesBelow returns the conditions that some sequences have not reached some values, or nil if one of them has.
+func (r *Reader) SequencesBelow(format raftlog.Version, values map[uint32]int64) (conditions []raftlog.Operation, err error) {
+	for _, oid := range slices.Sorted(maps.Keys(values)) {
+		search := raftlog.Search{Table: "polyreme_sequence", Fields: []string{"oid"}, Terms: []raftlog.Comparison{
+			{Field: "oid", Operator: "=", Values: []types.Value{types.IntValue(int64(oid))}},
+			{Field: "last_value", Operator: "<", Values: []types.Value{types.IntValue(values[oid])}},
+		}}
+		below := search.Operation(format)
+		search.Terms = search.Terms[:1]
+		exists := search.Operation(format)
+		if below.Expect, err = r.Digest(&exists); err != nil {
+			return nil, err
+		}
+		if now, err := r.Digest(&below); err != nil || !bytes.Equal(now, below.Expect) {
+			return nil, err
+		}
+		conditions = append(conditions, below)
+	}
+	return conditions, nil
 }
 
 // SizeOf estimates a table. One that is not there is empty.

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 
-	"polyreme/locks"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
@@ -62,8 +61,7 @@ type attempt struct {
 	// drawn has the values of sequences, which each run gets again. placeholders stands in for them, or is nil.
 	drawn        sequence.Drawn
 	placeholders *placeholder.Set
-	// named has the locks of the keys that an optimistic run has named, and that a block may have drawn.
-	named []locks.Item
+	named        namedKeys
 	// before is what the transaction had before the first run.
 	before struct {
 		isolation ast.Isolation
@@ -154,16 +152,6 @@ func (a *attempt) run(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// lockNamed makes sure that no open block has drawn one of the keys which an optimistic run has named. The lock of a drawn key is weak, so
-// the weak locks of the run cannot tell that. One message serves all its writes.
-func (a *attempt) lockNamed(ctx context.Context) error {
-	g, err := a.tx.request(ctx, locks.Request{Items: a.named, Wait: locks.Fail, Yields: true, Patience: a.tx.settings.CommitTimeout})
-	if g.Outcome == locks.Busy {
-		return a.needLocks()
-	}
-	return err
 }
 
 // chooseLocks decides how the attempt locks, and takes the weak locks of an optimistic one.
@@ -324,6 +312,7 @@ func (a *attempt) complete(e *raftlog.Entry) {
 	if a.placeholders != nil {
 		a.placeholders.Encode(e, &a.tx.changes.Session.Operations)
 	}
+	e.Operations = slices.Insert(e.Operations, 0, a.named.undrawn...)
 }
 
 // conclude takes the log's decision on that entry.
@@ -373,7 +362,7 @@ func (a *attempt) undo(ctx context.Context, lost bool) (err error) {
 		t.drawn.values, t.drawn.last = maps.Clone(a.before.current), a.before.last
 	}
 	a.caution, a.drawn = min(a.caution+1, ordinaryLocks), a.drawn.Again()
-	a.guard, a.placeholders, a.named, a.results = byLocks, nil, nil, nil
+	a.guard, a.placeholders, a.named, a.results = byLocks, nil, namedKeys{}, nil
 	if lost || offered { // Its heirs wait for the end of all its locks.
 		t.unlock(0)
 		for i := 0; err == nil && i < len(a.writes); i++ {

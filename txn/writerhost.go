@@ -185,7 +185,7 @@ func (h *writerHost) Append(ctx context.Context, b *tablewriter.Batch) error {
 	if err := t.changes.Store(changeset.Write{Plan: p.Plan, Settings: t.settings, Table: b.Table, Changes: b.Changes, LastStored: lastStored, Random: t.random}); err != nil {
 		return err
 	}
-	t.attempt.named = append(t.attempt.named, b.Named...)
+	t.attempt.named.add(p.Plan.Catalog, b)
 	for _, it := range b.Unlisted {
 		if !slices.Contains(t.changes.Unlisted, it) {
 			t.changes.Unlisted = append(t.changes.Unlisted, it)

@@ -64,8 +64,8 @@ type Batch struct {
 	Kept []int64
 	// Unlisted are the locks that COMMIT has to take in the place of those of very many new keys.
 	Unlisted []locks.Item
-	// Named are the locks that Statement.ListsNamed asks for. The writer has not taken them.
-	Named []locks.Item
+	// Named are the keys that Statement.ListsNamed asks for.
+	Named []NamedKey
 
 	round     *round
 	statement *Statement

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/locks"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/types"
 )
@@ -92,11 +93,18 @@ func (b *Batch) takeKeys(c Change) error {
 	return nil
 }
 
+// NamedKey is the key of a row in an index, with a lock that the writer has not taken.
+type NamedKey struct {
+	Index *catalog.Index
+	Row   []types.Value
+	Lock  locks.Item
+}
+
 // lockKey makes another transaction with the same key wait for the end of this one.
 func (b *Batch) lockKey(c *Change, u *uniqueIndex) {
 	switch drawn := u.drawn && !c.Found; {
 	case b.statement.ListsNamed && !drawn:
-		b.Named = append(b.Named, keyLock(b.round.catalog, u.Definition, u.key, locks.ForUpdate))
+		b.Named = append(b.Named, NamedKey{u.Definition, c.New, keyLock(b.round.catalog, u.Definition, u.key, locks.ForUpdate)})
 	case !b.shared:
 	case !b.isLarge() && drawn:
 		b.lock(keyLock(b.round.catalog, u.Definition, u.key, locks.FreshKey))
