@@ -52,7 +52,7 @@ func playSchedule(t *testing.T, text string, options sqltest.Options) (answers s
 		for _, n := range sqltest.StartWith(t, 3, options).Nodes {
 			servers = append(servers, n.Config())
 		}
-		answers = sqltest.Schedule(t, servers, text)
+		answers = sqltest.Schedule(t, servers, false, text)
 	})
 	return answers
 }

@@ -36,7 +36,7 @@ func TestSchedules(t *testing.T) {
 			}
 			servers[0].Database = string(own.Rows[0][0])
 		}
-		golden.Transcript(t, name, sqltest.Schedule(t, servers, text))
+		golden.Transcript(t, name, sqltest.Schedule(t, servers, true, text))
 	})
 }
 

@@ -9,8 +9,6 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
-
-	"polyreme/internal/golden"
 )
 
 const (
@@ -25,12 +23,12 @@ const scheduleTable = "DROP TABLE IF EXISTS test; CREATE TABLE test(id int PRIMA
 // Schedule runs the statements of several sessions in one order and returns the text with
 // their answers. Of each line "s: SQL" the session s runs the statement; "s:" alone waits
 // for its answer. Lines between two blank lines are a case, which begins with the table
-// "test" anew. The sessions of a case use the servers in turn.
-func Schedule(t *testing.T, servers []*pgconn.Config, text string) string {
+// "test" anew. The sessions of a case use the servers in turn. realTime tells that these are processes.
+func Schedule(t *testing.T, servers []*pgconn.Config, realTime bool, text string) string {
 	t.Helper()
 	var out strings.Builder
 	for _, part := range strings.Split(text, "\n\n") {
-		s := &schedule{t: t, servers: servers, sessions: map[string]*scheduled{}}
+		s := &schedule{t: t, servers: servers, realTime: realTime, sessions: map[string]*scheduled{}}
 		s.alone(0, scheduleTable)
 		for server := range servers {
 			s.alone(server, "TABLE test") // waits until it is there
@@ -57,6 +55,7 @@ func Schedule(t *testing.T, servers []*pgconn.Config, text string) string {
 type schedule struct {
 	t        *testing.T
 	servers  []*pgconn.Config
+	realTime bool
 	out      strings.Builder
 	sessions map[string]*scheduled
 	order    []string
@@ -65,6 +64,7 @@ type schedule struct {
 // scheduled is a connection and the answer that it waits for.
 type scheduled struct {
 	conn   *pgconn.PgConn
+	server int
 	answer chan string // nil: none is due
 }
 
@@ -92,7 +92,7 @@ func (s *schedule) run(who, sql string) {
 	s.t.Helper()
 	c := s.sessions[who]
 	if c == nil {
-		c = &scheduled{conn: s.connect(len(s.sessions))}
+		c = &scheduled{conn: s.connect(len(s.sessions)), server: len(s.sessions)}
 		s.sessions[who] = c
 		s.order = append(s.order, who)
 	}
@@ -137,12 +137,12 @@ func (s *schedule) show(who string, limit time.Duration, must bool) {
 	fmt.Fprintf(&s.out, "    %s> (waits)\n", who)
 }
 
-// onlySlow tells whether a session of PostgreSQL that has not answered yet waits for nobody. On simulated time no statement is slow.
+// onlySlow tells whether a session that has not answered yet waits for nobody. On simulated time no statement is slow.
 func (s *schedule) onlySlow(c *scheduled) bool {
-	if golden.Oracle() == "" {
+	if !s.realTime {
 		return false
 	}
-	conn := s.connect(0)
+	conn := s.connect(c.server)
 	defer conn.Close(context.Background())
 	const waiting = "SELECT FROM pg_stat_activity WHERE pid = %d AND (wait_event_type = 'Lock' OR wait_event IN ('PgSleep', 'SafeSnapshot'))"
 	return execute(conn, fmt.Sprintf(waiting, c.conn.PID())) == "SELECT 0"
