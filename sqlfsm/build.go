@@ -78,12 +78,7 @@ func (b Build) Drop() raftlog.Operation {
 // Builds returns those that the file has something of.
 func (s *Store) Builds(ctx context.Context) (builds []Build, err error) {
 	err = s.Read(ctx, func(conn *sqlite.Conn) error {
-		stmt, err := conn.Prepare("SELECT name FROM sqlite_schema WHERE type = 'table' AND name GLOB '" + buildPrefix + "*'")
-		if err != nil {
-			return err
-		}
-		defer stmt.Release()
-		names, err := stmt.Texts()
+		names, err := conn.QueryTexts("SELECT name FROM sqlite_schema WHERE type = 'table' AND name GLOB ?", buildPrefix+"*")
 		for _, name := range names {
 			if b, ok := buildNamed(name); ok && !slices.Contains(builds, b) {
 				builds = append(builds, b)

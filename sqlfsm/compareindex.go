@@ -19,17 +19,12 @@ const indexSeparator = "."
 
 // withIndexes adds these names to those of the tables, and keeps them sorted.
 func withIndexes(conn *sqlite.Conn, tables []string) ([]string, error) {
-	query := "SELECT tbl_name || '.' || name FROM sqlite_schema WHERE type = 'index' AND tbl_name GLOB 't[0-9]*'"
+	query := "SELECT tbl_name || '.' || name FROM sqlite_schema WHERE type = 'index' AND tbl_name GLOB ?"
 	if slices.Contains(tables, "pg_index") { // SQLite knows an inverted index as a table.
 		query += " UNION ALL SELECT 't' || indrelid || '.' || name FROM sqlite_schema, pg_index" +
 			" WHERE type = 'table' AND name GLOB 'i[0-9]*' AND indexrelid = CAST(substr(name, 2) AS INTEGER)"
 	}
-	stmt, err := conn.Prepare(query)
-	if err != nil {
-		return nil, err
-	}
-	defer stmt.Release()
-	indexes, err := stmt.Texts()
+	indexes, err := conn.QueryTexts(query, "t[0-9]*")
 	return slices.Sorted(slices.Values(append(tables, indexes...))), err
 }
 

@@ -39,16 +39,8 @@ const schemaTable = "sqlite_schema"
 // tableNames returns the ordinary tables of the file, and the schema itself; or the one
 // table that is named, if it is among them.
 func tableNames(conn *sqlite.Conn, one string) ([]string, error) {
-	stmt, err := conn.Prepare("SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'table' AND NOT wr" +
-		" AND name NOT IN ('polyreme_applied', 'sqlite_sequence') AND (?1 = '' OR name = ?1) ORDER BY name")
-	if err != nil {
-		return nil, err
-	}
-	defer stmt.Release()
-	if err := stmt.Bind(1, types.TextValue(one)); err != nil {
-		return nil, err
-	}
-	return stmt.Texts()
+	return conn.QueryTexts("SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'table' AND NOT wr"+
+		" AND name NOT IN ('polyreme_applied', 'sqlite_sequence') AND (?1 = '' OR name = ?1) ORDER BY name", one)
 }
 
 // tableDigest hashes the rows of a table in the order of their rowids.

@@ -427,6 +427,11 @@ func (r *Relation) SettleRowID() {
 	}
 }
 
+// IndexesExpressions tells whether the relation, which may be nil, has a partial index or one over an expression.
+func (r *Relation) IndexesExpressions() bool {
+	return r != nil && slices.ContainsFunc(r.Indexes, func(i *Index) bool { return i.Where != "" || i.HasColumn(0) })
+}
+
 // HasColumn tells whether one of its keys is that column; for 0, an expression.
 func (i *Index) HasColumn(num int16) bool {
 	return slices.ContainsFunc(i.Columns, func(c IndexColumn) bool { return c.Num == num })

@@ -50,17 +50,7 @@ func (c *Catalog) StoredEnv() *types.Env {
 
 // Within tells whether values of a type have rows of a relation in them.
 func (c *Catalog) Within(relation uint32, oid types.OID) bool {
-	seen := map[uint32]bool{}
-	var has func(*Column) bool
-	has = func(column *Column) bool {
-		r := c.Composite(column.Type)
-		if r == nil || seen[r.OID] {
-			return false
-		}
-		seen[r.OID] = true
-		return r.OID == relation || slices.ContainsFunc(r.Columns, has)
-	}
-	return has(&Column{Type: oid})
+	return slices.Contains(c.appendComposites(nil, oid), relation)
 }
 
 // Storing returns the tables with columns that have rows of a relation in them.

@@ -124,10 +124,7 @@ func (by *changes) annotated() []uint32 {
 
 // indexesExpressions tells whether a changed relation has an index whose keys may depend on functions or domains.
 func (by *changes) indexesExpressions() bool {
-	evaluates := func(i *Index) bool {
-		return i.Where != "" || slices.ContainsFunc(i.Columns, func(key IndexColumn) bool { return key.Expr != "" })
-	}
-	return slices.ContainsFunc(sortedValues(by.relations), func(r *Relation) bool { return r != nil && slices.ContainsFunc(r.Indexes, evaluates) })
+	return slices.ContainsFunc(sortedValues(by.relations), (*Relation).IndexesExpressions)
 }
 
 // redefinesFunctions tells whether a function or a domain of a catalog changes, apart from some.

@@ -1,5 +1,5 @@
 // Package tree is the typed tree of a statement: what pgsql/analyze makes of PostgreSQL's
-// syntax, pgsql/planner makes a plan of, and pgsql/plan/emit and pgsql/deparse write as SQL.
+// syntax, pgsql/planner makes a plan of, and pgsql/deparse writes as SQL.
 //
 // In it every name is resolved. An expression has a type and a type modifier, an operator or
 // a function is a row of pgsql/builtin, a conversion that PostgreSQL makes by itself is a
@@ -8,5 +8,5 @@
 //
 // An expression knows its operands (Expr.Operand), so that walking, rewriting and comparing
 // are written once (walk.go, equal.go). A new kind of node is a type here with these methods, a case in
-// pgsql/planner and, if a table or a view may have it, cases in pgsql/plan/emit and pgsql/deparse.
+// pgsql/planner and, if a table or a view may have it, a case in pgsql/deparse.
 package tree

@@ -108,7 +108,7 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 	if st.Executable {
 		p.variants = &variants{}
 	}
-	p.IndexesExpressions = slices.ContainsFunc(st.ReadsRelations, func(oid uint32) bool { return indexesExpressions(cat.RelationByOID(oid)) })
+	p.IndexesExpressions = slices.ContainsFunc(st.ReadsRelations, func(oid uint32) bool { return cat.RelationByOID(oid).IndexesExpressions() })
 	p.Touches, p.sees = touched(st, cat), seen(st, cat)
 	if st.Kind != plan.Read {
 		p.MayWrite = reached(cat, st.ReadsRelations)
@@ -383,11 +383,4 @@ func (p *Plan) UnderWay() *Plan {
 	next := *p
 	next.Families = p.Catalog
 	return &next
-}
-
-// indexesExpressions tells whether a table has a partial index, or one over an expression.
-func indexesExpressions(r *catalog.Relation) bool {
-	return r != nil && slices.ContainsFunc(r.Indexes, func(i *catalog.Index) bool {
-		return i.Where != "" || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return key.Num == 0 })
-	})
 }
