@@ -98,8 +98,7 @@ func (c *caller) done(st *Statement, left bool) {
 func (st *Statement) finishCalls() {
 	for i := range st.Calls {
 		if q := st.Calls[i].Query; q != nil {
-			q.Basis, q.Params, q.Tag, q.NamesCtid, q.TakesCtid, q.NamesXmin = st.Basis, st.Params, st.Tag, st.NamesCtid, st.TakesCtid, st.NamesXmin
-			q.CtidLimits = st.CtidLimits
+			q.Basis, q.Params, q.Tag, q.SystemColumns = st.Basis, st.Params, st.Tag, st.SystemColumns
 		}
 	}
 }

@@ -289,7 +289,8 @@ func (st *Statement) finishParts() {
 		return
 	}
 	for _, part := range st.Modify.Parts {
-		part.Params, part.path, part.Tag, part.NamesCtid, part.TakesCtid, part.NamesXmin = st.Params, st.path, st.Tag, st.NamesCtid, st.TakesCtid, st.NamesXmin
+		part.Params, part.path, part.Tag, part.SystemColumns = st.Params, st.path, st.Tag, st.SystemColumns
+		part.CtidLimits = nil // These name the parameters of the statement, and a part has its own.
 		if len(part.ReadsRelations) > 0 && (!part.Direct || part.Depends == nil) {
 			part.Depends, part.names = st.Depends, st.names
 		}

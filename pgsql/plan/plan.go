@@ -81,14 +81,6 @@ type Statement struct {
 	Effects  effect.Set // of its tables and functions, if its rows make it call them
 	Bounded  bool       // its own text bounds the work
 	Volatile bool       // calls a volatile function
-	// NamesCtid tells that it shows or searches the places of rows.
-	NamesCtid bool
-	// TakesCtid tells that it may search by places which the client has kept. One that compares the ctids of two scans has its own.
-	TakesCtid bool
-	// CtidLimits are the ends of the ranges of places that it reads.
-	CtidLimits []lookup.CtidLimit
-	// NamesXmin tells that it shows or searches the versions of rows, and ShowsXmin that it may show them.
-	NamesXmin, ShowsXmin bool
 	// NeedsConstants tells that it had better not be planned with parameters for its constants.
 	NeedsConstants bool
 	// Temporary tells that nothing but temporary tables changes, which a read-only
@@ -101,9 +93,22 @@ type Statement struct {
 	about string // what a part that the executor runs is for (SamePart)
 
 	Basis
+	SystemColumns
 	Writing
 	Locking
 	SchemaChange
+}
+
+// SystemColumns says how a statement uses ctid and xmin.
+type SystemColumns struct {
+	// NamesCtid tells that it shows or searches the places of rows.
+	NamesCtid bool
+	// TakesCtid tells that it may search by places which the client has kept. One that compares the ctids of two scans has its own.
+	TakesCtid bool
+	// CtidLimits are the ends of the ranges of places that it reads.
+	CtidLimits []lookup.CtidLimit
+	// NamesXmin tells that it shows or searches the versions of rows, and ShowsXmin that it may show them.
+	NamesXmin, ShowsXmin bool
 }
 
 // Basis is what a plan is made for.
