@@ -27,6 +27,7 @@ func (a planner) createFunction(s *ast.CreateFunctionStmt) *Statement {
 			b.literal = literalOf(a.names.SQL, s)
 		}
 		b.check()
+		st.Body = b.planned
 	}
 	return st
 }
@@ -37,6 +38,7 @@ type bodyCheck struct {
 	f       *catalog.Function
 	catalog *catalog.Catalog // with the function
 	literal int              // where the text of the body begins in the statement, 0 if it is not written there as it is
+	planned []*Statement     // of the body, so far
 }
 
 func (b *bodyCheck) check() {
@@ -85,6 +87,8 @@ func (b *bodyCheck) plan(stmts []ast.RawStmt, sql string, opt lookup.Options) (l
 				whole = false // A call has each field apart, with which more can be done.
 			} else if err != nil {
 				return nil, false, err
+			} else {
+				b.planned = append(b.planned, last)
 			}
 		}
 	}

@@ -211,6 +211,7 @@ type SchemaChange struct {
 	Restarts   []catalog.SequenceRestart // the positions that it gives sequences
 	OnCommit   *ddl.OnCommit             // of a temporary table that is created
 	Function   *catalog.Function         // that is made: one in PL/pgSQL is for the session to check
+	Body       []*Statement              // the plans by which the body of such a function in SQL was checked
 	Errand     *ddl.Errand               // of a statement about a subscription
 	EventTag   string                    // the command tag that event triggers see; "" where it fires none
 	Events     *ddl.Events               // nil where the database has no event triggers

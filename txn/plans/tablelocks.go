@@ -25,7 +25,7 @@ func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) (named 
 	insert, _ := stmt.(*ast.InsertStmt)
 	add := func(oid uint32, m locks.Mode) {
 		before := len(l.items)
-		if l.add(oid, m); ddl || len(l.items) == before {
+		if l.add(oid, m); ddl && st.Fill == nil || len(l.items) == before {
 			return
 		}
 		// PostgreSQL's planner opens the indexes of each table that is searched.
@@ -34,22 +34,20 @@ func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) (named 
 				l.items = append(l.items, locks.OnTable(i.OID, m))
 			}
 		}
-		if st.Descendants[oid] {
+		if st.Descendants[oid] && !ddl {
 			if descendants == nil {
 				descendants = map[uint32]descendantLocks{}
 			}
 			descendants[oid], l.items = descendantLocks{len(descendants), slices.Clone(l.items[before:])}, l.items[:before]
 		}
 	}
-	modes, others := map[uint32]locks.Mode{}, slices.Concat([]uint32{st.Target}, st.OtherTargets, st.DrawsFrom)
-	for _, oid := range others {
-		modes[oid] = locks.RowExclusive
-	}
-	for _, row := range st.Locks {
-		modes[row.Relation], others = max(modes[row.Relation], locks.RowShare), append(others, row.Relation)
-	}
-	for _, oid := range slices.Concat(st.ReadsRelations, others) { // in the order in which the statement names them, and a view before its tables
-		add(oid, max(modes[oid], locks.AccessShare))
+	eachUsed(st, add)
+	for _, inner := range st.Body { // PostgreSQL analyzes these statements, and does not plan them.
+		eachUsed(inner, func(oid uint32, m locks.Mode) {
+			if !inner.Descendants[oid] && !slices.Contains(inner.DrawsFrom, oid) {
+				l.add(oid, m)
+			}
+		})
 	}
 	for _, r := range st.Rewrites {
 		if needsRelation(r) {
@@ -60,6 +58,20 @@ func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) (named 
 		l.ofNewNames(st)
 	}
 	return l.items, descendants
+}
+
+// eachUsed gives take the relations of a statement with their modes, in the order in which the statement names them, and a view before its tables.
+func eachUsed(st *plan.Statement, take func(oid uint32, m locks.Mode)) {
+	modes, others := map[uint32]locks.Mode{}, slices.Concat([]uint32{st.Target}, st.OtherTargets, st.DrawsFrom)
+	for _, oid := range others {
+		modes[oid] = locks.RowExclusive
+	}
+	for _, row := range st.Locks {
+		modes[row.Relation], others = max(modes[row.Relation], locks.RowShare), append(others, row.Relation)
+	}
+	for _, oid := range slices.Concat(st.ReadsRelations, others) {
+		take(oid, max(modes[oid], locks.AccessShare))
+	}
 }
 
 // descendantLocks are the lock of a child or a partition, and then those of its indexes.
