@@ -74,6 +74,9 @@ type locking struct {
 	back    func()           // to the query (Client.aside)
 	before  int              // how many locks the transaction had
 	foundAt raftlog.Index    // the state in which the query has found the candidates
+	// sifts tells that SKIP LOCKED drops outdated candidates before it asks for locks, as if the query had begun a moment later.
+	// The snapshot of a cursor may be old, so a cursor locks them first, as in PostgreSQL.
+	sifts bool
 
 	rows   []rowlocks.Row // of all candidates, as they were found
 	spans  [][2]int       // of each candidate among them
@@ -118,10 +121,11 @@ func (l *locker) lock(b *exec.Batch) error {
 		return err
 	}
 	skips := slices.ContainsFunc(b.Marks, func(m exec.RowMark) bool { return m.Wait == ast.LockWaitSkip })
+	k.sifts = skips && !l.portal.Cursor
 	for {
 		k.follow()
-		if skips {
-			if err := k.revise(); err != nil {
+		if k.sifts {
+			if err := k.revise(k.pending()); err != nil {
 				return err
 			}
 		}
@@ -247,18 +251,24 @@ func (k *locking) rowsOf(candidates []int) (rows []rowlocks.Row) {
 	return rows
 }
 
+// pending returns the numbers of the candidates without a verdict.
+func (k *locking) pending() (numbers []int) {
+	for i := range k.Candidates {
+		if k.Candidates[i].Verdict == exec.Pending {
+			numbers = append(numbers, i)
+		}
+	}
+	return numbers
+}
+
 // choose returns the candidates that are to be locked. With skips these are as many free ones as are wanted, whose locks with SKIP LOCKED it
 // has taken. It drops those that others have.
 func (k *locking) choose(skips bool) (chosen []int, g locks.Grant, err error) {
-	var pending, widths []int
-	for i := range k.Candidates {
-		if k.Candidates[i].Verdict == exec.Pending {
-			pending = append(pending, i)
-		}
-	}
+	pending := k.pending()
 	if !skips {
 		return pending, g, nil
 	}
+	var widths []int
 	r := locks.Request{Wait: locks.Skip, Want: min(k.Want, len(pending))}
 	for _, c := range pending {
 		rows := slices.DeleteFunc(k.sharedRows(nil, c), func(row rowlocks.Row) bool { return row.Wait != ast.LockWaitSkip })
@@ -335,22 +345,22 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 	return g.Outcome == locks.Outdated || t.state.Index < k.needed && t.node.Store.Changed(p.Touches, t.state.Index), nil
 }
 
-// revise has the query compute the pending candidates again whose rows are not as it has found them. It drops those that the
+// revise has the query compute those of some pending candidates again whose rows are not as it has found them. It drops those that the
 // transaction itself has changed since the query began, as PostgreSQL does.
-func (k *locking) revise() error {
+func (k *locking) revise(candidates []int) error {
 	t := k.tx
 	if k.chains == nil || k.own == nil && (t.oneSnapshot() || !t.node.Store.Changed(k.portal.Plan.ReadsRelations, k.foundAt)) {
 		return nil
 	}
 	return k.view.Read(func(found storage.Snapshot) error {
 		return t.read(k.ctx, t.state, k.portal.Plan.Catalog, func(now storage.Snapshot) error {
-			return k.reviseBy(&rowlocks.Versions{Catalog: k.portal.Plan.Catalog, Found: found, Now: now})
+			return k.reviseBy(candidates, &rowlocks.Versions{Catalog: k.portal.Plan.Catalog, Found: found, Now: now})
 		})
 	})
 }
 
-func (k *locking) reviseBy(rows *rowlocks.Versions) error {
-	for n := range k.Candidates {
+func (k *locking) reviseBy(candidates []int, rows *rowlocks.Versions) error {
+	for _, n := range candidates {
 		c, versions := &k.Candidates[n], []*exec.Version(nil)
 		for i := k.spans[n][0]; i < k.spans[n][1] && c.Verdict == exec.Pending; i++ {
 			now, differs, err := k.chains.Newest(i, rows)
@@ -423,8 +433,11 @@ func (k *locking) within(run func() error) error {
 // finish ends a call whose chosen candidates have their locks. stale tells that the transaction's one state lacks what their last holders did.
 func (k *locking) finish(chosen []int, skips, stale bool) error {
 	t := k.tx
-	if !skips {
-		if err := k.revise(); err != nil {
+	if skips {
+		k.dropUnwanted(chosen)
+	}
+	if !k.sifts {
+		if err := k.revise(chosen); err != nil {
 			return err
 		}
 	}
@@ -436,15 +449,18 @@ func (k *locking) finish(chosen []int, skips, stale bool) error {
 	if skips || k.chains != nil {
 		rows = k.rowsOf(chosen)
 	}
-	if k.locked += len(rows); skips { // what it has locked and does not want any more is for others
-		wanted := map[locks.Key]bool{}
-		for _, row := range rows {
-			wanted[row.Key] = true
-		}
-		t.locks.Drop(k.before, func(it locks.Item) bool { return it.Key.Scope == locks.OneRow && !wanted[it.Key] })
-	}
+	k.locked += len(rows)
 	k.stride.Locked(t.locks, len(chosen))
 	return t.keepLocked(k.ctx, k.portal, rows, stale)
+}
+
+// dropUnwanted leaves the rows to others that the call has locked for candidates which it has not chosen in the end.
+func (k *locking) dropUnwanted(chosen []int) {
+	wanted := map[locks.Key]bool{}
+	for _, row := range k.rowsOf(chosen) {
+		wanted[row.Key] = true
+	}
+	k.tx.locks.Drop(k.before, func(it locks.Item) bool { return it.Key.Scope == locks.OneRow && !wanted[it.Key] })
 }
 
 // keepLocked follows the locks of some rows. Should a fault take these, the log finds that the rows are not what the client was shown.

@@ -224,7 +224,8 @@ func (c *changing) lockOf(a *tree.Action) (strength ast.LockStrength, takesKey t
 		case c.upserts || slices.ContainsFunc(c.Triggers, RowTrigger.BeforeEachRow):
 			return ast.ForUpdate, nil
 		case !tree.IsVolatile(set.X) && !tree.HasQuery(set.X) && !tree.Contains(set.X, isDeclared): // else the write itself takes the stronger lock
-			changes.Args = append(changes.Args, tree.Compare(tree.VarOf(c.target, set.Column.Num), "IS NOT", set.X))
+			both := []tree.Expr{tree.VarOf(c.target, set.Column.Num), set.X} // Their bytes count, so 1.00 is another key than 1.0.
+			changes.Args = append(changes.Args, &tree.Template{Base: tree.TypedBool(-1), SQL: "($1 IS NOT $2 COLLATE BINARY)", Args: both})
 		}
 	}
 	if changes.Args == nil {

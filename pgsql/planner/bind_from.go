@@ -201,7 +201,7 @@ func (p *planner) bindMember(e *tableEntry, table *catalog.Relation, slots expr.
 		if e.rowid != expr.Discard {
 			gone = newProject(gone, []expr.Slot{e.rowid}, []*expr.Expr{integer(catalog.GoneRowID)})
 		}
-		rows = newAppended(stored, rows, gone)
+		rows = newAppended(stored, gone, rows) // PostgreSQL has the older version first.
 	}
 	if e.tableOID != expr.Discard {
 		rows = newProject(rows, []expr.Slot{e.tableOID}, []*expr.Expr{integer(int64(table.OID)).As(types.OidOID)})

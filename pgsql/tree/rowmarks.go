@@ -108,7 +108,7 @@ func (k *marker) marksOf(q *Query, outer []ast.LockingClause, nullable bool) (ma
 		}
 		switch sub, nullable := r.Query, nullable || k.nullable[r]; {
 		case clauses == nil, r.Kind != RelationEntry && r.Kind != SubqueryEntry, sub != nil && sub.Values != nil:
-		case r.Kind == SubqueryEntry && isOnlyJoin(sub):
+		case r.Kind == SubqueryEntry && isOnlyJoin(sub) && !r.View.Says("security_barrier"):
 			marks = append(marks, k.marksOf(sub, clauses, nullable)...)
 		case nullable:
 			strongest := slices.MaxFunc(clauses, func(a, b ast.LockingClause) int { return cmp.Compare(a.Strength, b.Strength) }).Strength
