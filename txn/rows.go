@@ -50,8 +50,12 @@ func (t *Transaction) statementOf(p *Portal, c *plan.RowChange) *tablewriter.Sta
 	} else if p.Plan.LocksRivals {
 		s.RivalMode = locks.ForNoKeyUpdate
 	}
-	for i := range c.Keys {
-		if k := &c.Keys[i]; !k.Referenced && !t.Deferred.Defers(k.Constraint) {
+	keys := c.Keys
+	if c.AllParents != nil && t.changes.Table(c.Relation) != nil { // It may meet rows of its own.
+		keys = c.AllParents
+	}
+	for i := range keys {
+		if k := &keys[i]; !k.Referenced && !c.ChecksLate && !t.Deferred.Defers(k.Constraint) {
 			s.References = append(s.References, tablewriter.Reference{Constraint: k.Constraint.OID, Columns: k.Places})
 		}
 	}

@@ -70,6 +70,8 @@ type RowChange struct {
 
 	Counts bool // its rows are those of the command tag
 	Merges bool // it is a clause of MERGE
+	// ChecksLate tells that its parents are locked only when its events are followed. It is SET DEFAULT, and the other keys of its cause come first.
+	ChecksLate bool
 	// ShowsRowID tells that RETURNING reads the ctid of a new row.
 	ShowsRowID bool
 	Unread     []bool // tree.Write.Unread
@@ -83,6 +85,8 @@ type RowChange struct {
 	Triggers   []RowTrigger // that the event fires, by name
 	Keys       []Reference  // foreign keys, at either end
 	Exclusions []Exclusion
+	// AllParents, of an UPDATE, has all foreign keys of the table, also those whose columns stay.
+	AllParents []Reference
 
 	Write int // the part that writes
 

@@ -99,6 +99,20 @@ func (c *changing) references(changes func(*catalog.Column) bool) {
 	for _, ref := range inOrderOfCreation(c.ownKeys(c.Relation, c.Event, changes)) {
 		c.RowChange.Keys = append(c.RowChange.Keys, c.reference(ref, ref.Constraint.Columns, false))
 	}
+	if c.Event != catalog.OnUpdate {
+		return
+	}
+	for _, ref := range inOrderOfCreation(c.ownKeys(c.Relation, catalog.OnInsert, nil)) {
+		c.AllParents = append(c.AllParents, Reference{ForeignKeyRef: ref, Places: c.placesOf(ref.Constraint.Columns)})
+	}
+}
+
+// placesOf returns those of some columns in a row.
+func (c *RowChange) placesOf(columns []int16) (places []int) {
+	for _, num := range columns {
+		places = append(places, c.at(num))
+	}
+	return places
 }
 
 // inOrderOfCreation sorts foreign keys as PostgreSQL's triggers for them fire.
@@ -135,10 +149,7 @@ func (c *changing) referredTo(refs []catalog.ForeignKeyRef) {
 // reference plans the check of a key that some columns of the old or the new row have. With always it fails also
 // where another row has got that key, as RESTRICT does. Such a check is never asserted, since later statements may bring the key back.
 func (c *changing) reference(ref catalog.ForeignKeyRef, columns []int16, always bool) Reference {
-	r := Reference{ForeignKeyRef: ref, Asserted: c.asserted(ref) && !always, Always: always}
-	for _, num := range columns {
-		r.Places = append(r.Places, c.at(num))
-	}
+	r := Reference{ForeignKeyRef: ref, Asserted: c.asserted(ref) && !always, Always: always, Places: c.placesOf(columns)}
 	if r.Asserted {
 		for _, table := range append(catalog.FamilyBy(c.names.Catalog.RelationByOID(ref.Constraint.RefRelation), c.names.Children), ref.Relation) {
 			r.Tables = append(r.Tables, table.OID)
@@ -166,6 +177,7 @@ func (c *changing) action(act action, places []int) *Stage {
 	q := (&tree.Step{Change: change}).AsQuery(&c.names.Common)
 	q.From = append([]tree.FromItem{&tree.FromEntry{Entry: keys}}, q.From...)
 	c.changes(stage, q, false)
+	stage.Changes[0].ChecksLate = act.kind() == 'd'
 	stage.Part = c.add(c.planByKeys("action "+act.Constraint.Name+" "+act.event.Operation(), q, nil))
 	c.st.Modify.Parts[stage.Part].Rival = true
 	c.st.relyOn(act.Relation) // it may get triggers

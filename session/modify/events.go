@@ -29,14 +29,14 @@ func isAfterRow(t plan.RowTrigger) bool {
 // isFollowed tells whether something follows from each row of a change, even if the table writer has found all its parents. The rows of a
 // MERGE count as such, so that those of its clauses keep their order.
 func isFollowed(c *plan.RowChange) bool {
-	return len(c.Exclusions) > 0 || (c.Members != nil || c.Merges) && len(c.Keys) > 0 || slices.ContainsFunc(c.Triggers, isAfterRow) ||
+	return len(c.Exclusions) > 0 || (c.Members != nil || c.Merges || c.ChecksLate) && len(c.Keys) > 0 || slices.ContainsFunc(c.Triggers, isAfterRow) ||
 		slices.ContainsFunc(c.Keys, func(k plan.Reference) bool { return k.Asserted || k.Referenced })
 }
 
 // note keeps what will be needed of a changed row.
 func (r *run) note(e event) error {
 	for i := range e.Keys {
-		r.doubts = r.doubts || e.Keys[i].Referenced && e.concerns(&e.Keys[i])
+		r.doubts = r.doubts || e.ChecksLate || e.Keys[i].Referenced && e.concerns(&e.Keys[i])
 	}
 	r.excludes = r.excludes || len(e.Exclusions) > 0
 	if len(e.Triggers) > 0 {

@@ -46,6 +46,9 @@ func (c *Change) gives(fields []int) bool {
 	return c.New != nil && (!c.Found || slices.ContainsFunc(fields, func(i int) bool { return c.Differs[i] }))
 }
 
+// rewritesOwn tells whether the change is a further UPDATE of a row. PostgreSQL locks all parents of such a row, also those that stay.
+func (c *Change) rewritesOwn() bool { return c.OverOwn && c.New != nil }
+
 // Rival is the row that is in the way of an upsert.
 type Rival struct {
 	// InBatch tells that the same batch has written the row. The other fields are not set then.
@@ -195,6 +198,11 @@ func (b *Batch) replace(c *Change, row Row) (whole []types.Value, err error) {
 	if c.New != nil && table.RowID != descriptor.None && c.Differs[table.RowID] {
 		c.New = types.CloneRow(whole)
 	}
+	for i := 0; c.rewritesOwn() && i < len(b.statement.References); i++ {
+		for _, column := range b.statement.References[i].Columns {
+			c.New[column] = whole[column].Clone()
+		}
+	}
 	b.lockOld(c, mode)
 	return whole, nil
 }
@@ -305,7 +313,8 @@ func (b *Batch) findParents() error {
 	for i := range b.Changes {
 		c := &b.Changes[i]
 		for n, ref := range refs {
-			if searches[n].key == nil || !c.gives(ref.Columns) {
+			gives := c.gives(ref.Columns)
+			if searches[n].key == nil || !gives && !c.rewritesOwn() {
 				continue
 			}
 			key = key[:0]
@@ -319,7 +328,7 @@ func (b *Batch) findParents() error {
 			if err != nil {
 				return err
 			}
-			c.Unchecked = c.Unchecked || !found
+			c.Unchecked = c.Unchecked || gives && !found
 		}
 	}
 	return nil
