@@ -89,6 +89,11 @@ func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.It
 		}
 		return c.lockAndRefresh(ctx, p, items[names:])
 	}
+	if names == 0 {
+		if renamed, err := c.avoidBusyName(ctx, p, items); renamed || err != nil {
+			return err
+		}
+	}
 	first, waits := !c.tx.hasSnapshot(), c.waits
 	if err := c.lockBehindSnapshot(ctx, p.Plan, items); err != nil {
 		return err
@@ -112,6 +117,23 @@ func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.It
 		c.tx.kept.dropIfUnfit(p.Plan)
 	}
 	return err
+}
+
+// avoidBusyName has DDL choose another automatic name, if others hold the lock of one. Admit then takes the locks of the new plan.
+func (c *Client) avoidBusyName(ctx context.Context, p *Portal, names []locks.Item) (renamed bool, err error) {
+	g, err := c.request(ctx, locks.Request{Items: names, Wait: locks.Fail, Patience: c.settings.CommitTimeout})
+	if g.Outcome != locks.Busy {
+		c.admitted = max(c.admitted, g.AsNewAs())
+		return false, cmp.Or(err, c.reachIndex(ctx, g.AsNewAs()))
+	}
+	next := p.Plan.Avoiding(g.Missed)
+	if next == nil {
+		return false, nil
+	}
+	if next, err = c.planAgain(ctx, next, next.Catalog); err != nil || slices.Contains(next.TableLocks, g.Missed) {
+		return false, err
+	}
+	return true, p.Renew(next)
 }
 
 // Outlast waits for the end of the transactions whose locks exclude some others now. It takes none, so

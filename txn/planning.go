@@ -83,7 +83,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 	}
 	options, drawn := c.optionsOf(ctx, cat, literals), c.oids
 	options.ParamTypes, options.Families = declared, under.Families
-	options.Gone, options.RoleOID = under.Gone, under.RoleOID
+	options.Gone, options.Avoided, options.RoleOID = under.Gone, under.Avoided, under.RoleOID
 	var named []uint32
 	options.Named = func(r *catalog.Relation) {
 		if plans.Lockable(r) && !slices.Contains(named, r.OID) {
@@ -118,7 +118,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 	p.OIDs = catalog.OIDs{Next: drawn.Next, End: c.oids.Next}
 	p.Private = c.tx != nil && c.tx.schema() == cat.Replicated()
 	p.Meaning, p.Settings, p.Literals = c.Meaning(literals), c.settings, literals
-	p.Families, p.Gone, p.Replica, p.RoleOID = under.Families, under.Gone, under.Replica, under.RoleOID
+	p.Families, p.Gone, p.Avoided, p.Replica, p.RoleOID = under.Families, under.Gone, under.Avoided, under.Replica, under.RoleOID
 	c.notePlan(p)
 	return p, nil
 }

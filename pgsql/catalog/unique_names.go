@@ -11,6 +11,11 @@ import (
 // As in PostgreSQL, a transaction that wants the same key has to wait.
 type UniqueName struct{ Table, Index, Key string }
 
+// RelationName returns that of a relation.
+func RelationName(schema uint32, name string) UniqueName {
+	return UniqueName{"pg_class", "pg_class_relname_nsp_index", fmt.Sprintf("%s\x00%d\x00", name, schema)}
+}
+
 // namedByParent are the catalogs whose names count within one relation or type, which is locked anyway.
 var namedByParent = []string{"pg_attrdef", "pg_constraint", "pg_enum", "pg_policy", "pg_rewrite", "pg_trigger"}
 

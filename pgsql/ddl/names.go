@@ -11,7 +11,11 @@ import (
 
 // relationName chooses a name for a new index, sequence or the like.
 func (d *Planner) relationName(schema uint32, name1, name2, label string) string {
-	return catalog.FreeName(name1, name2, label, func(name string) bool { return d.Edit.NameTaken(schema, name) })
+	return catalog.FreeName(name1, name2, label, func(name string) bool { return d.relationNameTaken(schema, name) })
+}
+
+func (d *Planner) relationNameTaken(schema uint32, name string) bool {
+	return d.Edit.NameTaken(schema, name) || slices.Contains(d.names.Options.Avoided, catalog.RelationName(schema, name))
 }
 
 // constraintName chooses a name for a check or foreign key of r.
@@ -112,5 +116,5 @@ func (d *Planner) copyName(r *catalog.Relation, i *catalog.Index) string {
 
 // keyIndexName chooses a name for the index of a constraint, which gets it as well.
 func (d *Planner) keyIndexName(r *catalog.Relation, name2, label string) string {
-	return catalog.FreeName(r.Name, name2, label, func(name string) bool { return d.Edit.NameTaken(r.Schema, name) || d.constraintNameTaken(r, name) })
+	return catalog.FreeName(r.Name, name2, label, func(name string) bool { return d.relationNameTaken(r.Schema, name) || d.constraintNameTaken(r, name) })
 }

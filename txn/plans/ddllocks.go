@@ -373,6 +373,17 @@ func nameLock(scope, name string) locks.Item {
 // IsNameLock tells whether a lock is such a one.
 func IsNameLock(it locks.Item) bool { return it.Key.Relation == relationNames }
 
+// Avoiding returns the plan from which to make another that does without the name of a lock. It returns nil if that has been tried.
+func (p *Plan) Avoiding(busy locks.Item) *Plan {
+	at := slices.IndexFunc(p.NewNames, func(n catalog.UniqueName) bool { return nameLock(n.Index, n.Key) == busy })
+	if at < 0 || slices.Contains(p.Avoided, p.NewNames[at]) {
+		return nil
+	}
+	next := *p
+	next.Avoided = append(slices.Clip(p.Avoided), p.NewNames[at])
+	return &next
+}
+
 // NameTaken returns the error of DDL that has waited for a name, given the one that it would have had without a wait.
 // PostgreSQL has looked the name up before, and finds it in a unique index of its catalogs.
 func (p *Plan) NameTaken(err error) error {

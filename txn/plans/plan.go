@@ -68,6 +68,8 @@ type Circumstances struct {
 	RoleOID uint32
 	// Gone is plan.Options.Gone. A plan with any is for one run, too.
 	Gone []uint32
+	// Avoided is plan.Options.Avoided.
+	Avoided []catalog.UniqueName
 	// Replica, unless nil, takes the place of the statement: the plan is that of plan.Replicate.
 	Replica *plan.Replica
 }
@@ -366,7 +368,7 @@ func (p *Plan) WithoutKeys() *Plan {
 // Replanning returns the circumstances for another plan of the statement. Once a statement is under way it keeps the
 // children and partitions that it has found, as in PostgreSQL.
 func (p *Plan) Replanning(cat *catalog.Catalog) Circumstances {
-	under := Circumstances{Catalog: cat, Literals: p.Literals, Families: p.Families, Gone: p.Gone, Replica: p.Replica, RoleOID: p.RoleOID}
+	under := Circumstances{Catalog: cat, Literals: p.Literals, Families: p.Families, Gone: p.Gone, Avoided: p.Avoided, Replica: p.Replica, RoleOID: p.RoleOID}
 	if p.ForPart > 0 && p.Families == nil {
 		under.Families = p.Catalog
 	}

@@ -162,6 +162,8 @@ type Options struct {
 	RoleOID uint32
 	// Gone are the tables of which searches see more rows than they have: those in catalog.GonePhysical.
 	Gone []uint32
+	// Avoided are names that other transactions are giving. No automatic name is one of them.
+	Avoided []catalog.UniqueName
 
 	// Interrupted, if not nil, is asked again and again while the statement is planned. Its
 	// error ends that, and is what Plan returns.
