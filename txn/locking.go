@@ -22,6 +22,11 @@ import (
 // it waits for one of them it keeps those that it has found, as in PostgreSQL.
 func (c *Client) Admit(ctx context.Context, p *Portal) error {
 	c.notePlan(p.Plan)
+	if p.Plan.LooksUpNames && c.tx.hasSnapshot() { // No snapshot holds for names.
+		if err := c.planForNewest(ctx, p); err != nil {
+			return err
+		}
+	}
 	for p.Plan.ForPart == 0 && p.Plan.ForCall == 0 && len(p.Plan.TableLocks) > 0 {
 		was := p.Plan
 		_, free := c.locks.Try(was.TableLocks)

@@ -81,6 +81,8 @@ type Statement struct {
 	Effects  effect.Set // of its tables and functions, if its rows make it call them
 	Bounded  bool       // its own text bounds the work
 	Volatile bool       // calls a volatile function
+	// LooksUpNames tells that it calls to_regclass or one of its kin.
+	LooksUpNames bool
 	// NeedsConstants tells that it had better not be planned with parameters for its constants.
 	NeedsConstants bool
 	// Temporary tells that nothing but temporary tables changes, which a read-only
