@@ -88,6 +88,9 @@ func (h *functionHost) NewOID() (uint32, error) {
 	return oids.Next, err
 }
 
+// BeyondSnapshot implements largeobject.Host.
+func (h *functionHost) BeyondSnapshot() (done func()) { return h.client.BeyondSnapshot() }
+
 // CheckWritable implements largeobject.Host.
 func (h *functionHost) CheckWritable(command string) error { return h.client.CheckWritable(command) }
 

@@ -7,6 +7,7 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
@@ -132,4 +133,19 @@ func (k *keptSnapshot) changedRows(ctx context.Context, items []locks.Item) (cha
 		return err
 	})
 	return changed, err
+}
+
+// BeyondSnapshot has the statements up to done run at READ COMMITTED, if their transaction is at REPEATABLE READ. They may lock and
+// delete rows, but must not update any: the snapshot may lack the version that they would change.
+func (c *Client) BeyondSnapshot() (done func()) {
+	t := c.tx
+	if !t.hasSnapshot() || !t.repeatableRead() {
+		return func() {}
+	}
+	kept := t.state
+	t.Isolation, t.state = ast.ReadCommitted, nil
+	return func() {
+		t.dropState()
+		t.Isolation, t.state = ast.RepeatableRead, kept
+	}
 }

@@ -21,6 +21,8 @@ type Host interface {
 	System(sql string, params ...types.Value) ([][]types.Value, error)
 	// SystemOnce is System for a statement that will not come again.
 	SystemOnce(sql string) ([][]types.Value, error)
+	// BeyondSnapshot lets the statements up to done lock and delete the newest rows, as PostgreSQL does for large objects.
+	BeyondSnapshot() (done func())
 	NewOID() (uint32, error)
 	// CheckWritable refuses a command in a transaction that is read-only.
 	CheckWritable(command string) error

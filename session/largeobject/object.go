@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"strings"
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/types"
@@ -61,8 +60,9 @@ func (o object) check(mode int64) error {
 
 // hold keeps others from dropping the object, whose new pages would outlast it. They may have done so since the transaction's snapshot.
 func (o object) hold() error {
+	defer o.BeyondSnapshot()()
 	rows, err := o.System("SELECT FROM pg_catalog.pg_largeobject_metadata WHERE oid = $1 FOR KEY SHARE", o.oid)
-	if err == nil && len(rows) == 0 || pgerr.Code(err) == pgerr.SerializationFailure && strings.Contains(err.Error(), "due to concurrent") {
+	if err == nil && len(rows) == 0 {
 		return o.errMissing()
 	}
 	return err
@@ -80,6 +80,7 @@ func checkTarget(of string, at int64) error {
 }
 
 func (o object) unlink() error {
+	defer o.BeyondSnapshot()()
 	if err := o.check(0); err != nil {
 		return err
 	}
