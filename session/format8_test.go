@@ -201,3 +201,14 @@ func TestCtidOfAKeyThatComesAgain(t *testing.T) {
 	sqltest.Expect(t, b, "DELETE FROM t; INSERT INTO t VALUES (1)", "")
 	sqltest.Expect(t, a, "DELETE FROM t WHERE ctid = '(0,1)'", "ERROR 40001")
 }
+
+// A key that has come and gone since a snapshot has moved the rows. An upsert must not take the row that its snapshot has at the rival's place.
+func TestSnapshotFromBeforeRowsHaveMoved(t *testing.T) {
+	t.Parallel()
+	c := sqltest.Start(t, 1)
+	a, b := c.Nodes[0].Connect(), c.Nodes[0].Connect()
+	sqltest.Expect(t, a, "CREATE TABLE o (); CREATE TABLE t (id int, k int); INSERT INTO t VALUES (1, 2), (2, 1)", "")
+	sqltest.Expect(t, a, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM o", "0")
+	sqltest.Expect(t, b, "ALTER TABLE t ADD PRIMARY KEY (k); ALTER TABLE t DROP CONSTRAINT t_pkey; CREATE UNIQUE INDEX ON t (id)", "")
+	sqltest.Expect(t, a, "INSERT INTO t VALUES (1, 1) ON CONFLICT (id) DO UPDATE SET k = 0 RETURNING id", "ERROR 40001")
+}

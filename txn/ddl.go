@@ -227,10 +227,16 @@ func (d *definition) rewrite(ctx context.Context, s *ddl.Scan, rows *resultset.Q
 	if err != nil {
 		return err
 	}
-	c := writebuffer.Change{Fields: append(into.Fields(s.Fields), into.Field(catalog.VersionColumn))}
+	c, stamps := writebuffer.Change{Fields: into.Fields(s.Fields)}, !slices.Contains(s.Fields, catalog.VersionColumn)
+	if stamps {
+		c.Fields = append(c.Fields, into.Field(catalog.VersionColumn))
+	}
 	renumbers := false
 	err = drain(ctx, rows, func(row []types.Value) error {
-		c.RowID, c.Values = row[0].Int64(), append(append(c.Values[:0], row[1:]...), types.IntValue(t.RowVersion()))
+		c.RowID, c.Values = row[0].Int64(), append(c.Values[:0], row[1:]...)
+		if stamps {
+			c.Values = append(c.Values, types.IntValue(t.RowVersion()))
+		}
 		if s.Final && table.RowID != descriptor.None {
 			c.RowID = c.Values[table.RowID].Int64()
 			if err := d.checkRowID(s, into, c.Values[table.RowID]); err != nil {

@@ -93,6 +93,9 @@ func (t *alteration) rewritePass(s Scan, q rowQuery, values map[string]rowValue)
 			s.Fields, kinds = append(s.Fields, h.Physical), append(kinds, h.Type)
 		}
 	}
+	if t.keepsVersions() {
+		s.Fields, kinds = append(s.Fields, catalog.VersionColumn), append(kinds, types.XidOID)
+	}
 	q.Targets = make([]tree.Target, 1+len(s.Fields))
 	for i, field := range s.Fields {
 		if v := values[field]; v.x != nil {
@@ -110,6 +113,12 @@ func (t *alteration) rewritePass(s Scan, q rowQuery, values map[string]rowValue)
 	}
 	s.Kind, s.Table, s.Query = Rewrite, t.r, q.Query
 	t.addScan(s)
+}
+
+// keepsVersions tells whether a rewrite leaves each row its values and its place, and so its xmin. An older snapshot takes two rows with the same
+// place and xmin for the same row.
+func (t *alteration) keepsVersions() bool {
+	return t.old.Versioned && t.rewrites == 0 && len(t.values) == 0 && (t.r.RowID == t.old.RowID || t.r.RowID == catalog.RowIDColumn)
 }
 
 // testsOfValues returns what the columns with new values have to meet: their domains, and then NOT NULL.

@@ -34,7 +34,7 @@ type Scan struct {
 	Query *tree.Query
 	// Column is the physical name of a new one.
 	Column string
-	// Fields are the names of the values that Rewrite gives after the rowid.
+	// Fields are the names of the values that Rewrite gives after the rowid. Unless the version is among them, the rows get a new one.
 	Fields []string
 	// Final marks the last Rewrite of a table, whose rows take their places by the new primary key.
 	Final     bool

@@ -100,5 +100,6 @@ func (s Snapshot) stores(is *catalog.Relation, cat *catalog.Catalog) bool {
 			return false
 		}
 	}
-	return was.RowID == is.RowID && was.Versioned == is.Versioned && slices.Equal(was.HiddenColumns(), is.HiddenColumns())
+	samePlaces := was.RowID == is.RowID || is.RowID == catalog.RowIDColumn // Rows stay where they are when their key is dropped.
+	return samePlaces && was.Versioned == is.Versioned && slices.Equal(was.HiddenColumns(), is.HiddenColumns())
 }
