@@ -78,9 +78,9 @@ func (p *player) play(s *schedule) string {
 
 var takesSnapshot = regexp.MustCompile(`^(SELECT|INSERT|UPDATE|DELETE|MERGE|WITH) `)
 
-// giveShadow lengthens a block at REPEATABLE READ whose first statement has just taken its snapshot. The block then refers to a row that
-// another has updated, so that it is validated and keeps a shadow.
-func (p *player) giveShadow(who int) {
+// lengthenSnapshot lengthens a block at REPEATABLE READ whose first statement has just taken its snapshot. The block then refers to a row that
+// another has updated, so that the table writer needs two states.
+func (p *player) lengthenSnapshot(who int) {
 	sent, conn := p.exchanges[who], p.conns[who]
 	if n := len(sent); n < 2 || !strings.HasSuffix(sent[n-2].sql, "REPEATABLE READ") || !takesSnapshot.MatchString(sent[n-1].sql) || conn.TxStatus() != 'T' {
 		return
@@ -91,7 +91,7 @@ func (p *player) giveShadow(who int) {
 
 func (p *player) send(who int, sql string) {
 	if p.long {
-		p.giveShadow(who)
+		p.lengthenSnapshot(who)
 	}
 	fmt.Fprintf(&p.out, "%c: %s\n", 'a'+who, sql)
 	answer := make(chan string, 1)
