@@ -21,6 +21,7 @@ import (
 	"polyreme/cluster/trust"
 	"polyreme/pgsql/auth/password"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/rowedit"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -163,10 +164,11 @@ func (n *Node) spend(ctx context.Context, t trust.Token) error {
 		return fmt.Errorf("%w: give the address of another node with --join", errWitness)
 	}
 	result, _, err := n.cluster.Propose(ctx, &raftlog.Entry{ChangesSchema: true, Operations: []raftlog.Operation{
-		{Kind: raftlog.OpExec, SQL: "CREATE TABLE IF NOT EXISTS polyreme_token (id INTEGER PRIMARY KEY, uses INTEGER) STRICT"},
+		raftlog.Define("CREATE TABLE IF NOT EXISTS polyreme_token (id INTEGER PRIMARY KEY, uses INTEGER) STRICT"),
 		{
-			Kind: raftlog.OpExec, SQL: "INSERT INTO polyreme_token VALUES (?1, 1) ON CONFLICT DO UPDATE SET uses = uses + 1 WHERE uses < ?2", Counts: true,
-			Params: []types.Value{types.IntValue(int64(binary.BigEndian.Uint64(t.ID[:]))), types.IntValue(int64(t.Uses))},
+			Kind: raftlog.OpEdit, Counts: true,
+			Edit:   &rowedit.Edit{Table: "polyreme_token", Action: rowedit.Put, Set: []string{"uses"}, Where: []string{"id"}, Rule: rowedit.Count},
+			Params: []types.Value{types.IntValue(int64(t.Uses)), types.IntValue(int64(binary.BigEndian.Uint64(t.ID[:])))},
 		},
 	}})
 	switch {

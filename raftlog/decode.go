@@ -181,6 +181,8 @@ func (d *Decoder) operation(r *reader, o *Operation) {
 	}
 	if flags&opChange != 0 || o.Kind == OpWrite {
 		d.change(r, o)
+	} else if o.Kind == OpEdit {
+		o.Edit = r.edit()
 	} else if o.SQL = d.intern(r.bytes()); o.Verb > len(o.SQL) {
 		r.fail("verb")
 		return

@@ -57,6 +57,8 @@ func (s *Store) Describe(index Index, textBytes int, params bool) (Description, 
 			what := o.SQL
 			if o.Kind == OpWrite {
 				what = [...]string{Insert: "INSERT INTO ", Update: "UPDATE ", Delete: "DELETE FROM "}[o.Change.Action] + cmp.Or(o.Change.Tree, o.Table)
+			} else if o.Kind == OpEdit {
+				what = "edit rows of " + o.Edit.Table
 			} else if what == "" {
 				what = o.Kind.String()
 			} else if len(what) > textBytes {

@@ -193,6 +193,8 @@ func appendOperation(dst []byte, version Version, o *Operation) []byte {
 	if flags&opChange != 0 {
 		var room [64]byte
 		dst = appendBytes(dst, o.Change.append(room[:0]))
+	} else if o.Kind == OpEdit {
+		dst = appendEdit(dst, o.Edit)
 	} else {
 		dst = appendString(dst, o.SQL)
 	}
@@ -255,6 +257,8 @@ func (o *Operation) SizeMax() int {
 	n := operationHeaderBytes + len(o.SQL) + len(o.Expect) + len(o.Table)
 	if o.Kind == OpWrite {
 		n += o.Change.bytes
+	} else if o.Kind == OpEdit {
+		n += editBytesMax(o.Edit)
 	}
 	for i := range o.Params {
 		if b := o.Params[i].Bytes; b != nil {

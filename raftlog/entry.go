@@ -3,6 +3,7 @@ package raftlog
 import (
 	"time"
 
+	"polyreme/pgsql/rowedit"
 	"polyreme/pgsql/types"
 )
 
@@ -80,7 +81,7 @@ type OpKind uint8
 // The kinds of operations. From OpOpenSession on they are control commands: each
 // is the only operation of its entry.
 const (
-	OpExec         OpKind = iota + 1 // run SQL once per set of parameters
+	OpExec         OpKind = iota + 1 // run SQL once per set of parameters; TreeWrites has typed kinds in its place
 	OpStageAppend                    // keep Params (rows) under Stage; the stage kinds are only read
 	OpStageExec                      // run SQL over each staged row of Stage, then discard it
 	OpStageDiscard                   // drop what is kept under Stage
@@ -130,7 +131,7 @@ const (
 	// as they are. Without SQL the rest of its definition does, too.
 	OpDropColumns
 	// OpFillColumn gives all rows of the table Params[0] one value in the column Params[1], which the
-	// operation before it has added. SQL is a query for the value, with the parameters Params[2:].
+	// operation before it has added. The value is Params[2], or up to format 7 the result of SQL for Params[2:].
 	OpFillColumn
 	OpClearTables // the tables Params lose all rows; one that refers to another comes before it
 	OpDropIndex   // the index Params[0] goes, if it is there
@@ -177,6 +178,10 @@ const (
 	// OpAnnex says that the rows and messages of the entry give no records of the change stream, since the build Stage has these. The next ones
 	// are Params[1] bytes from the place Params[0] on, and name the tables Params[2:]. All are INTEGER.
 	OpAnnex
+	// OpEdit changes rows of the system as Edit says. With Returns, each changed row gives the first column that it sets.
+	OpEdit
+	OpDefine      // SQL is the definition of a new table, plain index or column, as sqlite_schema keeps it
+	OpDropTrigger // the trigger Params[0] goes, if an earlier format has left one
 	opStepEnd
 )
 
@@ -198,6 +203,7 @@ var kindNames = map[OpKind]string{
 	OpWrite: "write", OpExpect: "expect rows as found", OpRecheck: "expect keys as checked", OpDraw: "draw from a sequence", OpSetValue: "set a sequence",
 	OpNotify: "notify", OpAddIndex: "add an index", OpCatchUpKeys: "replace keys of an index", OpUnfilled: "note how far an index is filled",
 	OpUnclaimed: "note unclaimed keys", OpBeginXact: "draw a transaction id", OpAnnex: "add records to the change stream",
+	OpEdit: "edit rows", OpDefine: "define", OpDropTrigger: "drop a trigger",
 }
 
 // String says what the kind does.
@@ -227,6 +233,7 @@ type Operation struct {
 	Stage     uint64        // the number of a build, or of a stage
 	Table     string        // whose rows OpWrite or OpChangeRow changes, or OpStageExec in its place
 	Change    *RowChange    // of these two kinds (RowChanges); an OpChangeRow may have only SQL, Table, Verb and Moves
+	Edit      *rowedit.Edit // of OpEdit
 	Expect    []byte        // nil, or the digest of the result that the client was shown
 	StepsMax  int64         // of SQLite's machine that SQL may take for each set; 0 where its table bounds them
 	Builds    string        // the table of whose rows it makes an index or, with a Verb, a copy; it is not in the log

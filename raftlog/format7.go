@@ -8,7 +8,7 @@ import (
 
 // inFormat7 returns an operation as release 0.3 understands it.
 func (o *Operation) inFormat7() *Operation {
-	old := Operation{Kind: OpExec, Statement: o.Statement, Params: o.Params, Sets: o.Sets, Returns: o.Returns}
+	old := Operation{Kind: OpExec, Statement: o.Statement, Params: o.Params, Sets: o.Sets, Counts: o.Counts, Returns: o.Returns, Sequences: o.Sequences, Defers: o.Defers}
 	switch o.Kind {
 	case OpDraw:
 		old.SQL, old.Sets = "SELECT nextval_oid(?1)", int(o.Params[1].Int64())
@@ -17,6 +17,17 @@ func (o *Operation) inFormat7() *Operation {
 		old.SQL = "SELECT setval3_oid(?1, ?2, ?3)"
 	case OpNotify:
 		old.SQL = "SELECT pg_notify(?1, ?2)"
+	case OpEdit:
+		if old.SQL = o.Edit.SQL(); o.Returns {
+			old.SQL += " RETURNING " + o.Edit.Set[0]
+		}
+	case OpDefine:
+		old.SQL = o.SQL
+	case OpDropTrigger:
+		old.SQL, old.Params = "DROP TRIGGER IF EXISTS "+string(o.Params[0].Bytes), nil
+	case OpFillColumn:
+		old = *o
+		old.SQL = cmp.Or(o.SQL, "SELECT ?")
 	default:
 		return o
 	}

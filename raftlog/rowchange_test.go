@@ -4,12 +4,14 @@ import (
 	"encoding/hex"
 	"errors"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"polyreme/internal/golden"
+	"polyreme/pgsql/rowedit"
 	"polyreme/pgsql/types"
 )
 
@@ -104,6 +106,8 @@ func TestWritesAndConditions(t *testing.T) {
 		op.Sets, op.Params = 1, one
 		e.Operations = append(e.Operations, op)
 	}
+	edit := &rowedit.Edit{Table: "pg_class", Action: rowedit.Update, Set: []string{"relpages"}, Where: []string{"oid"}, Rule: rowedit.IndexPages}
+	e.Operations = append(e.Operations, EditRows(edit, slices.Repeat(one, 4)...), Define("CREATE TABLE t9 (c1)"))
 	encoded := EncodeEntryAs(Version8, e)
 	golden.File(t, filepath.Join("testdata", "entry8-writes.hex"), hex.Dump(encoded))
 	decoded, err := DecodeEntry(encoded)

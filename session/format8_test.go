@@ -23,7 +23,7 @@ func TestWritesAreTyped(t *testing.T) {
 	var writes atomic.Int64
 	c.Watch(func(e *raftlog.Entry) {
 		for _, op := range e.Operations {
-			if op.SQL != "" && !strings.Contains(op.SQL, "pg_") { // Statistics are gathered in the background.
+			if op.SQL != "" {
 				t.Errorf("an entry has %s", op.SQL)
 			} else if op.Kind == raftlog.OpWrite {
 				writes.Add(1)
@@ -49,7 +49,7 @@ func TestWritesAreTyped(t *testing.T) {
 // The same statements leave the same rows and sound indexes in both formats.
 func TestFormatsStoreTheSame(t *testing.T) {
 	t.Parallel()
-	var contents []string
+	var contents, catalogs []string
 	for _, options := range []sqltest.Options{{}, {Cramped: true}, {Format: raftlog.Version7}, {Format: raftlog.Version7, Cramped: true}} {
 		c := sqltest.StartWith(t, 2, options)
 		a := c.Nodes[1].Connect()
@@ -61,11 +61,20 @@ func TestFormatsStoreTheSame(t *testing.T) {
 			"ALTER TABLE c ADD d int DEFAULT 4", "UPDATE p SET id = -id, n = n * 1.0 WHERE id % 9 = 0", "UPDATE p SET place = place + 1",
 			"BEGIN; DO 'BEGIN PERFORM FROM p WHERE id < 9 FOR SHARE; END'; DELETE FROM p WHERE id = 11; PREPARE TRANSACTION 'x'", "COMMIT PREPARED 'x'",
 			"ALTER TABLE c ALTER d TYPE text; CREATE INDEX ON p (f)",
+			"CREATE TABLE e (id serial); TRUNCATE e RESTART IDENTITY; GRANT SELECT (s) ON c TO PUBLIC; COMMENT ON TABLE c IS 'x'; ALTER TABLE p RENAME f TO g; DROP TABLE e",
+			"CREATE STATISTICS ON n, (g + 1) FROM p", "REINDEX TABLE p", "ANALYZE p",
 		} {
 			sqltest.Expect(t, a, sql, "")
 		}
 		checkFiles(t, c)
 		contents = append(contents, c.Nodes[0].Query("SELECT count(*), md5(string_agg(x, ',')) FROM (SELECT p::text FROM p UNION ALL SELECT c::text FROM c) s(x)"))
+		if !options.Cramped { // Builds draw OIDs.
+			catalogs = append(catalogs, c.Nodes[0].Query(`SELECT count(*) > 0, md5(string_agg(x, ',' ORDER BY x)) FROM (SELECT r::text FROM pg_attribute r UNION ALL SELECT r::text FROM pg_depend r
+				UNION ALL SELECT r::text FROM pg_class r WHERE relname !~ '^c' UNION ALL SELECT r::text FROM pg_stats r WHERE tablename = 'p') s(x)`))
+		}
+	}
+	if catalogs[0] != catalogs[1] || !strings.HasPrefix(catalogs[0], "t") {
+		t.Errorf("the system catalogs have %q", catalogs)
 	}
 	if len(slices.Compact(slices.Clone(contents))) != 1 || !strings.HasPrefix(contents[0], "374") {
 		t.Errorf("the tables have %q", contents)

@@ -39,7 +39,9 @@ func (x *executor) other(op *raftlog.Operation) error {
 			return x.conn.Define(names[0], op.SQL, names[1:]...)
 		}
 	case raftlog.OpFillColumn:
-		if len(op.Params) >= 2 {
+		if op.SQL == "" && len(op.Params) == 3 {
+			return x.conn.Fill(string(op.Params[0].Bytes), string(op.Params[1].Bytes), op.Params[2])
+		} else if len(op.Params) >= 2 {
 			return x.fillColumn(op)
 		}
 	case raftlog.OpDropTables:
@@ -53,6 +55,12 @@ func (x *executor) other(op *raftlog.Operation) error {
 	case raftlog.OpDropIndex:
 		if len(op.Params) == 1 {
 			return x.conn.DropIndex(string(op.Params[0].Bytes))
+		}
+	case raftlog.OpDefine:
+		return x.define(op.SQL)
+	case raftlog.OpDropTrigger:
+		if len(op.Params) == 1 {
+			return x.define("DROP TRIGGER IF EXISTS " + sqlite.Quote(string(op.Params[0].Bytes)))
 		}
 	case raftlog.OpExpect, raftlog.OpRecheck:
 		return x.expect(op)
@@ -72,7 +80,17 @@ func (x *executor) other(op *raftlog.Operation) error {
 	return pgerr.New(pgerr.ProtocolViolation, "operation not understood: %d", op.Kind)
 }
 
-// fillColumn is OpFillColumn.
+// define has SQLite enter a definition in sqlite_schema, and make its tree. A plain index gets the keys of its table.
+func (x *executor) define(definition string) error {
+	stmt, err := x.prepare(definition)
+	if err != nil {
+		return err
+	}
+	defer stmt.Release()
+	return stmt.Run()
+}
+
+// fillColumn is OpFillColumn up to format 7.
 func (x *executor) fillColumn(op *raftlog.Operation) error {
 	query, err := x.prepare(op.SQL)
 	if err != nil {

@@ -244,6 +244,8 @@ func (x *executor) run(session uint64, op *raftlog.Operation, result *raftlog.St
 		}
 	case raftlog.OpWrite:
 		return x.write(op)
+	case raftlog.OpEdit:
+		return x.edit(op, result)
 	case raftlog.OpChangeRow:
 		return x.changeRows(op, result)
 	case raftlog.OpStageExec, raftlog.OpClearTables, raftlog.OpFillIndex, raftlog.OpCatchUpIndex, raftlog.OpAdoptIndex, raftlog.OpDropBuild,

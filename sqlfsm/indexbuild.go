@@ -40,7 +40,7 @@ func IndexShape(order []storage.Key) Shape {
 
 // Track returns the operation that begins a tracked build of an index over some columns of a table.
 func (b Build) Track(table string, columns []string) raftlog.Operation {
-	return raftlog.Operation{Kind: raftlog.OpExec, SQL: treewriter.ListDefinition(b.changed(), table, columns), Needs: raftlog.TreeWrites}
+	return raftlog.Operation{Kind: raftlog.OpDefine, SQL: treewriter.ListDefinition(b.changed(), table, columns), Needs: raftlog.TreeWrites}
 }
 
 // Changed opens the list of a tracked build.

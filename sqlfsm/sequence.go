@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -298,8 +299,8 @@ func (r *Reader) Sequence(oid uint32) (value int64, called bool, err error) {
 
 // SequenceAt returns the operation that gives a sequence a state.
 func SequenceAt(oid uint32, value int64, called bool) raftlog.Operation {
-	s := sequence{oid: oid, value: value, called: called}
-	return raftlog.Operation{Kind: raftlog.OpExec, SQL: storeSequence, Params: s.state(), Sequences: true}
+	set := catalog.SetSequence(oid, value, called)
+	return raftlog.Operation{Kind: raftlog.OpEdit, Edit: set.Rows, Params: set.Params, Sequences: true}
 }
 
 var errMalformedDraw = pgerr.New(pgerr.ProtocolViolation, "an operation on a sequence is malformed")

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/rowedit"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
@@ -18,12 +20,13 @@ const clearRowsMax, clearBytesMax = 2048, 1 << 20
 
 // ClearDropped returns an operation that takes the values of dropped columns out of some rows of a table, nil where they
 // have none. The rows begin at a rowid, and the next ones at next if there are more.
-func (s *Store) ClearDropped(ctx context.Context, table string, first int64) (op *raftlog.Operation, next int64, more bool, err error) {
+func (s *Store) ClearDropped(ctx context.Context, relation *catalog.Relation, first int64) (op *raftlog.Operation, next int64, more bool, err error) {
 	r, err := s.Reader(ctx)
 	if err != nil {
 		return nil, 0, false, err
 	}
 	defer r.Release()
+	table := relation.Physical
 	columns, err := r.Conn.ColumnNames(table)
 	dropped := slices.DeleteFunc(slices.Clone(columns), func(name string) bool { return !sqlite.IsDropped(name) })
 	if err != nil || len(dropped) == 0 {
@@ -37,7 +40,7 @@ func (s *Store) ClearDropped(ctx context.Context, table string, first int64) (op
 	if err := rows.BindInt64(1, first); err != nil {
 		return nil, 0, false, err
 	}
-	last, found := first, false
+	var params []types.Value
 	for count, bytes := 0, int64(0); ; count++ {
 		if more, err = rows.Step(); err != nil {
 			return nil, 0, false, r.Err(err)
@@ -47,17 +50,18 @@ func (s *Store) ClearDropped(ctx context.Context, table string, first int64) (op
 		if next = rows.ColumnInt64(0); count == clearRowsMax || bytes >= clearBytesMax {
 			break
 		}
+		found := false
 		for i, name := range columns {
 			bytes += rows.ColumnInt64(i + 1)
 			found = found || sqlite.IsDropped(name) && rows.ColumnKind(i+1) != types.Null
 		}
-		last = next
-	}
-	if found {
-		op = &raftlog.Operation{
-			Kind: raftlog.OpExec, SQL: "UPDATE " + table + " SET " + strings.Join(dropped, " = NULL, ") + " = NULL WHERE rowid BETWEEN ?1 AND ?2",
-			Params: []types.Value{types.IntValue(first), types.IntValue(last)},
+		if found {
+			params = append(append(params, make([]types.Value, len(dropped))...), types.IntValue(next))
+			bytes += int64(len(dropped))
 		}
+	}
+	if params != nil {
+		op = new(raftlog.EditRows(&rowedit.Edit{Table: table, Action: rowedit.Update, Set: dropped, Where: []string{relation.RowID}}, params...))
 	}
 	return op, next, more, nil
 }

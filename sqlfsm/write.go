@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/rowedit"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/sqlfsm/stream"
@@ -39,6 +40,25 @@ func (x *executor) write(op *raftlog.Operation) (err error) {
 	}
 	x.trees.Unchecked = x.unchecked
 	return x.trees.Write(op)
+}
+
+// edit is OpEdit. It changes nothing that a query of a user's table or the change stream shows.
+func (x *executor) edit(op *raftlog.Operation, result *raftlog.StatementResult) error {
+	x.watch = writeWatch{x: x, op: op}
+	values, err := x.trees.Edit(op)
+	if x.used != nil {
+		x.used(sqlite.Access{Table: op.Edit.Table, Write: true, Changes: op.Edit.Action != rowedit.Insert}, int64(len(values)))
+	}
+	if op.Counts {
+		result.Changed += int64(len(values))
+	}
+	if op.Returns {
+		result.Rows.Columns = 1
+		for row := range slices.Chunk(values, 1) {
+			result.Rows.Append(row)
+		}
+	}
+	return err
 }
 
 // Row implements treewriter.Observer.

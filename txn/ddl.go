@@ -41,7 +41,7 @@ type definition struct {
 
 // logStatement begins what the log has of a statement whose operations it runs.
 func (t *Transaction) logStatement(p *Portal) *changeset.Statement {
-	st := &changeset.Statement{Plan: p.Plan, Params: p.Params, Settings: t.settings}
+	st := &changeset.Statement{Plan: p.Plan, Settings: t.settings}
 	if p.Plan.Target != 0 {
 		st.Tables = []uint32{p.Plan.Target}
 	}
@@ -189,7 +189,7 @@ func (d *definition) scan(ctx context.Context, newest *state, i int) error {
 	if s.Query == nil {
 		return d.addColumn(s, types.Value{})
 	}
-	rows, err := t.query(ctx, &Portal{Plan: d.Plan.OfScan(i), Params: d.Params}, t.viewOf(newest, d.Plan.Catalog), exec.Host{})
+	rows, err := t.query(ctx, &Portal{Plan: d.Plan.OfScan(i), Params: d.portal.Params}, t.viewOf(newest, d.Plan.Catalog), exec.Host{})
 	if err != nil {
 		return err
 	}

@@ -159,7 +159,7 @@ func (cm *committer) onCommit(ctx context.Context, statement int) ([]raftlog.Ope
 	if st == nil || err != nil {
 		return nil, err
 	}
-	return plans.AppendOperations(nil, st, nil, statement), nil
+	return plans.AppendOperations(nil, st, statement), nil
 }
 
 // keepCreated notes the tables with ON COMMIT that a transaction has created, and

@@ -2,6 +2,7 @@ package sqltest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"sync/atomic"
@@ -119,6 +120,7 @@ func (c *Cluster) Watch(see func(*raftlog.Entry)) { c.log.watch.Store(&see) }
 // Propose implements txn.Log.
 func (n *Node) Propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, raftlog.Index, error) {
 	l := &n.cluster.log
+	n.cluster.checkTyped(e, cmp.Or(e.Format, n.Store.Version()))
 	if see := l.watch.Load(); see != nil {
 		(*see)(e)
 	}
@@ -144,6 +146,15 @@ func (n *Node) Propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, r
 	}
 	applied(result)
 	return result, raftlog.Index(l.index), err
+}
+
+// checkTyped fails the test for a statement in a node's own entry of format 8. Only the sweep of temporary tables still has SQLite copy rows.
+func (c *Cluster) checkTyped(e *raftlog.Entry, format raftlog.Version) {
+	for _, op := range e.Operations {
+		if e.Vouched && format.Has(raftlog.TreeWrites) && (op.Kind == raftlog.OpExec && op.Builds == "" || op.Kind == raftlog.OpChangeRow) {
+			c.t.Errorf("an entry of format %d has the statement %s", format, op.SQL)
+		}
+	}
 }
 
 // ProposeWithin implements txn.Log: nobody is ever out of reach.

@@ -20,7 +20,7 @@ import (
 var order = strings.Fields(`
 	pgwire/pgerr pgsql/level pgsql/syscat pgsql/effect pgsql/parse/quote
 	pgsql/auth/acl pgsql/auth/hba pgsql/auth/password
-	pgsql/types/elementary pgsql/types/geometry pgsql/types/charset pgsql/collate pgsql/types pgsql/exec/storage
+	pgsql/types/elementary pgsql/types/geometry pgsql/types/charset pgsql/collate pgsql/types pgsql/rowedit pgsql/exec/storage
 
 	raftlog/durable raftlog/atrest raftlog sqlfsm/spill sqlfsm/sqlite snapshot cluster/trust
 

@@ -27,7 +27,7 @@ func newTestDatabase(t testing.TB) *testDatabase {
 	t.Cleanup(func() { conn.Close() })
 	db := &testDatabase{t, conn}
 	db.registerCollations()
-	db.run([]Op{{SQL: sequenceTable}})
+	db.run([]Op{{Definition: sequenceTable}})
 	db.run(Genesis())
 	return db
 }
@@ -51,32 +51,12 @@ func (db *testDatabase) run(ops []Op) {
 		db.t.Fatal(err)
 	}
 	for _, op := range ops {
-		db.runOp(op)
+		if err := op.Run(db.query); err != nil {
+			db.t.Fatal(err)
+		}
 	}
 	if err := db.conn.Exec("COMMIT"); err != nil {
 		db.t.Fatal(err)
-	}
-}
-
-func (db *testDatabase) runOp(op Op) {
-	db.t.Helper()
-	stmt, err := db.conn.Prepare(op.SQL)
-	if err != nil {
-		db.t.Fatalf("%s: %v", op.SQL, err)
-	}
-	defer stmt.Close()
-	sets := max(op.Sets, 1)
-	n := len(op.Params) / sets
-	for set := range sets {
-		for i, v := range op.Params[set*n : (set+1)*n] {
-			if err := stmt.Bind(i+1, v); err != nil {
-				db.t.Fatal(err)
-			}
-		}
-		if _, err := stmt.Step(); err != nil {
-			db.t.Fatalf("%s %v: %v", op.SQL, op.Params[set*n:(set+1)*n], err)
-		}
-		stmt.Reset()
 	}
 }
 

@@ -23,9 +23,6 @@ const (
 		EXCEPT SELECT relation FROM polyreme_relation_version`
 	// withUnversionedSQL gives them the version 0, as the state machine does.
 	withUnversionedSQL = `(SELECT relation, version FROM polyreme_relation_version UNION ALL SELECT relation, 0 FROM (` + unversionedSQL + `))`
-	// addUnversionedSQL gives them the version that the schema has now.
-	addUnversionedSQL = `INSERT INTO polyreme_relation_version (relation, version)
-		SELECT relation, (SELECT version FROM polyreme_relation_version WHERE relation = 0) FROM (` + unversionedSQL + `)`
 )
 
 // renumberRowTypes gives the row types of format 1's tables and views the OIDs by which a composite

@@ -7,7 +7,7 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// Genesis returns the statements that make an empty database file into a
+// Genesis returns the operations that make an empty database file into a
 // database: the tables of pg_catalog with PostgreSQL's own rows, the tables of
 // information_schema, their indexes, and Polyreme's own catalog state. It is the
 // same on every call; it takes about 0.1 s to run.
@@ -20,18 +20,15 @@ func Genesis() []Op {
 		`CREATE TABLE IF NOT EXISTS polyreme_relation_version (relation INTEGER PRIMARY KEY, version INTEGER NOT NULL) STRICT`,
 		`CREATE INDEX IF NOT EXISTS polyreme_changed_relation ON polyreme_relation_version(version)`,
 	} {
-		w.add(sql, nil)
+		w.define(sql)
 	}
-	w.add(`INSERT INTO polyreme_catalog (id, next_oid, system_version) VALUES (1, ?1, ?2)`,
-		[]types.Value{types.IntValue(int64(FirstUserOID)), types.IntValue(syscat.Version)})
-	w.add(nextVersionSQL, nil)
-	for _, sql := range authoritySQL {
-		w.add(sql, nil)
-	}
+	w.change(InsertRow("polyreme_catalog", []string{"id", "next_oid", "system_version"}, number(1), number(FirstUserOID), number(syscat.Version)))
+	w.nextVersion()
+	w.addAuthority()
 	tables := map[string]*Relation{}
 	for _, r := range s.relations {
 		if r.Kind == KindTable {
-			w.add(createSystemTable(r), nil)
+			w.define(createSystemTable(r))
 			tables[r.Physical] = r
 		}
 	}
@@ -41,7 +38,7 @@ func Genesis() []Op {
 	for _, r := range s.relations {
 		for _, i := range r.Indexes {
 			if i.Physical != "" {
-				w.add(createSystemIndex(r, i), nil)
+				w.define(createSystemIndex(r, i))
 			}
 		}
 	}
@@ -85,7 +82,7 @@ func createSystemIndex(r *Relation, i *Index) string {
 	return string(append(b, ')'))
 }
 
-// addRows adds the rows of a system table as one statement, without the columns that are
+// addRows adds the rows of a system table as one operation, without the columns that are
 // NULL in all of them.
 func (w *opWriter) addRows(r *Relation, rows *syscat.Table) {
 	used := make([]bool, len(r.Columns))
@@ -102,7 +99,7 @@ func (w *opWriter) addRows(r *Relation, rows *syscat.Table) {
 			t.columns = append(t.columns, column.Name)
 		}
 	}
-	op := Op{SQL: t.insertSQL(), Sets: sets, Params: make([]types.Value, 0, sets*len(t.columns))}
+	op := InsertRow(t.name, t.columns, make([]types.Value, 0, sets*len(t.columns))...)
 	for fields := range rows.Rows {
 		for i, column := range r.Columns {
 			if used[i] {
@@ -110,7 +107,9 @@ func (w *opWriter) addRows(r *Relation, rows *syscat.Table) {
 			}
 		}
 	}
-	w.ops = append(w.ops, op)
+	if sets > 0 {
+		w.change(op)
+	}
 }
 
 // fieldValue converts a field of syscat to its storage form.

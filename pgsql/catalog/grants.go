@@ -201,9 +201,7 @@ func (w *rowWriter) authority(e *Edit, c *Catalog) {
 // addGrants shows the changed privileges in PostgreSQL's columns.
 func (e *Edit) addGrants(w *opWriter) {
 	for _, oid := range sortedKeys(e.grants) {
-		reset := UpdateRows("pg_attribute", []string{"attacl"}, []string{"attrelid"}, null, number(oid))
-		reset.SQL += " AND attacl NOTNULL"
-		w.change(reset)
+		w.change(UpdateRows("pg_attribute", []string{"attacl"}, []string{"attrelid"}, null, number(oid)))
 		for _, g := range e.grants[oid] {
 			if in, list := aclColumns[g.class], types.ACLValue(g.list); g.sub == 0 {
 				w.change(UpdateRows(in.table, []string{in.column}, []string{"oid"}, list, number(oid)))

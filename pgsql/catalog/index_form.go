@@ -1,14 +1,10 @@
 package catalog
 
-import (
-	"fmt"
-
-	"polyreme/pgsql/types"
-)
+import "polyreme/pgsql/rowedit"
 
 // IndexForms is the modulus by which pg_class.relpages of an index holds two things. The remainder says how the index is stored.
 // The multiple of IndexForms is its size at the last ANALYZE.
-const IndexForms = 16
+const IndexForms = rowedit.IndexForms
 
 // The forms besides the plain ones, which are 1, and 0 for a partitioned index.
 const (
@@ -64,7 +60,6 @@ func (i *Index) Abandon() {
 // SetIndexPages returns the Op that gives an index about so many relpages, and keeps its form.
 func SetIndexPages(index uint32, pages int64) Op {
 	op := UpdateRows("pg_class", []string{"relpages"}, []string{"oid"}, number(pages-pages%IndexForms), number(index))
-	op.SQL = fmt.Sprintf("UPDATE pg_class SET relpages = ?1 + relpages %% %d WHERE oid = ?2", IndexForms)
-	op.Rows.Derive = func(old, given types.Value) types.Value { return number(given.Int64() + old.Int64()%IndexForms) }
+	op.Rows.Rule = rowedit.IndexPages
 	return op
 }

@@ -85,25 +85,25 @@ func (c *Catalog) OIDsOfRaise() (n uint32) {
 	return n + uint32(len(c.Types()))
 }
 
-// Raise returns the statements that bring the file to level 18. They are right only while the whole schema has the catalog's version.
+// Raise returns the operations that bring the file to level 18. They are right only while the whole schema has the catalog's version.
 // The tables keep their versions, because their rows mean what they did: transactions that are writing them go on.
 func (c *Catalog) Raise(oids *OIDs) []Op {
 	var w opWriter
 	for _, column := range addedColumns {
-		w.add(column.addSQL(), nil)
-		w.add(column.fillSQL(), nil)
+		w.define(column.addSQL())
+		w.change(column.fill())
 	}
 	for _, x := range c.Entities(PgSubscriptionOID) {
-		w.add("UPDATE pg_subscription SET suborigin = ?2 WHERE oid = ?1", []types.Value{number(x.OID), x.Subscription().origin()})
+		w.change(setByOID("pg_subscription", x.OID, "suborigin", x.Subscription().origin()))
 	}
 	w.addRows18()
 	for _, r := range c.namedNotNulls(oids) {
-		w.add(r.table.insertSQL(), r.values)
+		w.change(InsertRow(r.table.name, r.table.columns, r.values...))
 	}
 	e := c.Edit()
 	e.raiseGrants()
 	w.ops = append(w.ops, e.Operations()...) // these make the next version of the schema
-	w.add(setRelationVersionSQL, []types.Value{number(levelRelation)})
+	w.setVersion(levelRelation)
 	return w.ops
 }
 

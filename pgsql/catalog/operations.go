@@ -2,28 +2,23 @@ package catalog
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strconv"
 
+	"polyreme/pgsql/rowedit"
 	"polyreme/pgsql/types"
 )
 
-// Statements on Polyreme's own state tables.
-const (
-	// Versions count at the entry's place in the log: others may have changed other parts
-	// of the schema since the Edit began.
-	nextVersionSQL = `INSERT INTO polyreme_relation_version (relation, version) VALUES (0, 1)` +
-		` ON CONFLICT (relation) DO UPDATE SET version = version + 1`
-	setRelationVersionSQL = `INSERT INTO polyreme_relation_version (relation, version)` +
-		` SELECT ?1, version FROM polyreme_relation_version WHERE relation = 0` +
-		` ON CONFLICT (relation) DO UPDATE SET version = excluded.version`
-	setNextOIDSQL   = `UPDATE polyreme_catalog SET next_oid = ?1`
-	dropSequenceSQL = `DELETE FROM polyreme_sequence WHERE oid = ?1`
-	setSequenceSQL  = `INSERT INTO polyreme_sequence (oid, last_value, is_called) VALUES (?1, ?2, ?3)` +
-		` ON CONFLICT (oid) DO UPDATE SET last_value = excluded.last_value, is_called = excluded.is_called`
+// Edits of Polyreme's own tables. Versions count at the entry's place in the log: others may have changed other parts
+// of the schema since the Edit began.
+var (
+	countVersion = &rowedit.Edit{Table: "polyreme_relation_version", Action: rowedit.Put, Set: []string{"version"}, Where: []string{"relation"}, Rule: rowedit.Count}
+	copyVersion  = &rowedit.Edit{Table: countVersion.Table, Action: rowedit.Put, Set: countVersion.Set, Where: countVersion.Where, Rule: rowedit.Copy}
+	putSequence  = &rowedit.Edit{Table: "polyreme_sequence", Action: rowedit.Put, Set: []string{"last_value", "is_called"}, Where: []string{"oid"}}
 )
 
-// Operations ends the Edit and returns the statements that record it in the
+// Operations ends the Edit and returns the operations that record it in the
 // pg_* tables and in Polyreme's own state: first what is deleted, then what
 // changes, then what is new, so that names are free when they are taken. The
 // physical DDL is the planner's.
@@ -40,7 +35,7 @@ func (e *Edit) Operations() []Op {
 // rowOperations is the part of Operations that records the changed objects themselves.
 func (e *Edit) rowOperations() *opWriter {
 	before, after := e.rows()
-	// Those of one table become one statement.
+	// Those of one table become one operation.
 	slices.SortStableFunc(before, byTable)
 	slices.SortStableFunc(after, byTable)
 	var w opWriter
@@ -125,11 +120,11 @@ func (e *Edit) dropStatistics(w *opWriter) {
 func (e *Edit) addSequences(w *opWriter) {
 	for _, oid := range sortedKeys(e.relations) {
 		if e.relations[oid] == nil && e.base.Sequence(oid) != nil {
-			w.add(dropSequenceSQL, []types.Value{number(oid)})
+			w.change(DeleteRows(putSequence.Table, putSequence.Where, number(oid)))
 		}
 	}
 	for _, s := range e.restarts {
-		w.add(setSequenceSQL, []types.Value{number(s.Sequence), number(s.Value), flag(s.Called)})
+		w.change(Op{Rows: putSequence, Params: []types.Value{number(s.Value), flag(s.Called), number(s.Sequence)}})
 	}
 }
 
@@ -137,15 +132,15 @@ func (e *Edit) addSequences(w *opWriter) {
 // which Next finds them, and the next OID. Relation 0 is the whole schema, and the comments and privileges
 // on an object have its OID with a minus: they do not change what it is.
 func (e *Edit) addVersions(w *opWriter, next *Catalog) {
-	w.add(nextVersionSQL, nil)
+	w.nextVersion()
 	for _, oid := range e.Changed() {
-		w.add(setRelationVersionSQL, []types.Value{number(oid)})
+		w.setVersion(int64(oid))
 	}
 	for _, oid := range slices.Concat(sortedKeys(e.comments), sortedKeys(e.grants)) {
-		w.add(setRelationVersionSQL, []types.Value{types.IntValue(-int64(oid))})
+		w.setVersion(-int64(oid))
 	}
 	if next.NextOID != e.base.NextOID {
-		w.add(setNextOIDSQL, []types.Value{types.IntValue(int64(next.NextOID))})
+		w.change(UpdateRows("polyreme_catalog", []string{"next_oid"}, nil, number(next.NextOID)))
 	}
 }
 
@@ -224,22 +219,44 @@ func (r *row) changed(old *row) []int {
 	return places
 }
 
-// opWriter collects statements; a run of equal ones becomes one with many sets.
+// opWriter collects operations.
 type opWriter struct{ ops []Op }
 
-func (w *opWriter) add(sql string, params []types.Value) {
-	w.change(Op{SQL: sql, Params: params, Sets: 1})
+func (w *opWriter) change(op Op) { w.ops = AppendOp(w.ops, op) }
+
+func (w *opWriter) define(definition string) { w.change(Op{Definition: definition}) }
+
+// nextVersion gives the schema a new version.
+func (w *opWriter) nextVersion() {
+	w.change(Op{Rows: countVersion, Params: []types.Value{types.IntValue(math.MaxInt64), zero}})
 }
 
-func (w *opWriter) change(op Op) {
-	if n := len(w.ops); n > 0 && w.ops[n-1].SQL == op.SQL {
-		last := &w.ops[n-1]
-		last.Params = append(last.Params, op.Params...)
-		last.Sets++
-		return
+// setVersion gives a relation the version of the schema.
+func (w *opWriter) setVersion(relation int64) {
+	w.change(Op{Rows: copyVersion, Params: []types.Value{zero, types.IntValue(relation)}})
+}
+
+// SetSequence returns the Op that gives an existing sequence a state.
+func SetSequence(oid uint32, value int64, called bool) Op {
+	return UpdateRows(putSequence.Table, putSequence.Set, putSequence.Where, number(value), flag(called), number(oid))
+}
+
+// StatisticKey has the columns that name a row of pg_statistic.
+var StatisticKey = []string{"starelid", "staattnum", "stainherit"}
+
+// AddStatistic returns the Op that gives a column a row in pg_statistic with some values, unless it has one.
+func AddStatistic(relation uint32, column int16, inherited bool, values map[string]types.Value) Op {
+	table := systemTable("pg_statistic")
+	op := Op{Rows: &rowedit.Edit{Table: table.Name, Action: rowedit.Insert, Where: StatisticKey}}
+	for _, c := range table.Columns[len(StatisticKey):] {
+		v, given := values[c.Name]
+		if !given {
+			v = DefaultIn(table, c)
+		}
+		op.Rows.Set, op.Params = append(op.Rows.Set, c.Name), append(op.Params, v)
 	}
-	op.Params = slices.Clone(op.Params)
-	w.ops = append(w.ops, op)
+	op.Params = append(op.Params, number(relation), number(column), flag(inherited))
+	return op
 }
 
 // DropStatistic returns the Op that forgets the values of a column.

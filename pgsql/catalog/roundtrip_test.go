@@ -283,7 +283,7 @@ func TestNextReadsChangesOnly(t *testing.T) {
 func TestDependsAreFoundByDependent(t *testing.T) {
 	db := newTestDatabase(t)
 	var plan string
-	err := db.query("EXPLAIN QUERY PLAN "+DeleteRows(pgDepend.name, pgDepend.named(pgDepend.key)).SQL, nil, func(v []types.Value) error {
+	err := db.query("EXPLAIN QUERY PLAN "+DeleteRows(pgDepend.name, pgDepend.named(pgDepend.key)).Rows.SQL(), nil, func(v []types.Value) error {
 		plan += string(v[3].Bytes)
 		return nil
 	})

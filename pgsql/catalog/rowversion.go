@@ -54,10 +54,10 @@ func NextVersioning(query Query, except []uint32) (*Versioning, error) {
 		return nil, err
 	}
 	var w opWriter
-	w.add(nextVersionSQL, nil)
+	w.nextVersion()
 	for _, t := range v.Tables {
-		w.add(`UPDATE pg_class SET relfrozenxid = ?2 WHERE oid = ?1`, []types.Value{number(t.OID), number(versionedFrozenXID)})
-		w.add(setRelationVersionSQL, []types.Value{number(t.OID)})
+		w.change(setByOID("pg_class", t.OID, "relfrozenxid", number(versionedFrozenXID)))
+		w.setVersion(int64(t.OID))
 	}
 	v.Ops = w.ops
 	return &v, nil

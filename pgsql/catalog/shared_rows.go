@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/level"
+	"polyreme/pgsql/rowedit"
 	"polyreme/pgsql/syscat"
 	"polyreme/pgsql/types"
 )
@@ -12,7 +13,6 @@ import (
 // authoritySQL makes the tables of our own that have what is shared, and privileges.
 var authoritySQL = []string{
 	`CREATE TABLE IF NOT EXISTS polyreme_shared (id INTEGER PRIMARY KEY, generation INTEGER, authority INTEGER, next_oid INTEGER, own INTEGER) STRICT`,
-	`INSERT OR IGNORE INTO polyreme_shared VALUES (1, 0, 0, 16384, 0)`,
 	`CREATE TABLE IF NOT EXISTS polyreme_file (oid INTEGER PRIMARY KEY, template INTEGER) STRICT`,
 	`CREATE TABLE IF NOT EXISTS polyreme_setting (rid INTEGER PRIMARY KEY, setting TEXT) STRICT`,
 	`CREATE TABLE IF NOT EXISTS polyreme_acl (rid INTEGER PRIMARY KEY, object INTEGER, class INTEGER, sub INTEGER, acl ANY, UNIQUE (object, class, sub)) STRICT`,
@@ -32,6 +32,15 @@ var (
 
 	sharedTables = []*table{sharedState, sharedFile, pgTablespace, pgAuthID, pgAuthMembers, pgDatabase, pgDBRoleSetting, pgSHDescription, sharedSetting}
 )
+
+// addAuthority makes the tables of authoritySQL and their first row, unless they are there.
+func (w *opWriter) addAuthority() {
+	for _, definition := range authoritySQL {
+		w.define(definition)
+	}
+	first := &rowedit.Edit{Table: sharedState.name, Action: rowedit.Insert, Set: []string{"generation", "authority", "next_oid", "own"}, Where: []string{"id"}}
+	w.change(Op{Rows: first, Params: []types.Value{zero, zero, number(FirstUserOID), zero, number(1)}})
+}
 
 func (w *rowWriter) shared(s *Shared) {
 	const utf8 = 6

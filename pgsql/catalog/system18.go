@@ -40,9 +40,17 @@ func (a addedColumn) addSQL() string {
 	return "ALTER TABLE " + a.table + " ADD COLUMN " + a.name + " " + types.StrictDecl(column.Type) + " DEFAULT " + a.value
 }
 
-// fillSQL writes the value into the records that are there, which the executor reads without asking SQLite for defaults.
-func (a addedColumn) fillSQL() string {
-	return "UPDATE " + a.table + " SET " + a.name + " = " + a.value
+// fill writes the value into the records that are there, which the executor reads without asking SQLite for defaults.
+func (a addedColumn) fill() Op { return UpdateRows(a.table, []string{a.name}, nil, a.stored()) }
+
+func (a addedColumn) stored() types.Value {
+	switch a.value {
+	case "NULL":
+		return null
+	case "0", "1":
+		return flag(a.value == "1")
+	}
+	return text(strings.Trim(a.value, "'"))
 }
 
 // derivedColumns are the columns of tables that level 18 shows in the place of a stored one.
@@ -184,25 +192,25 @@ func (w *opWriter) addRows18() {
 		r, last := systemTable(name), ""
 		for f := range syscat.Select18(name, r.Columns[0].Name) {
 			if f[0] != last {
-				w.add("DELETE FROM "+name+" WHERE "+r.Columns[0].Name+" = ?1", []types.Value{number(fieldOID(f[0]))})
+				w.change(DeleteRows(name, []string{r.Columns[0].Name}, number(fieldOID(f[0]))))
 			}
 			last = f[0]
 		}
 		w.addRows(r, syscat.Open18(name))
 	}
 	for _, r := range sortedValues(system18()) {
-		w.add("UPDATE pg_class SET relnatts = ?2 WHERE oid = ?1", []types.Value{number(r.OID), number(len(r.Columns))})
+		w.change(setByOID("pg_class", r.OID, "relnatts", number(len(r.Columns))))
 	}
 	for _, r := range sortedValues(system18()) {
 		for _, k := range r.Constraints {
-			w.add("UPDATE pg_constraint SET conkey = ?2 WHERE oid = ?1", []types.Value{number(k.OID), array(k.Columns)})
+			w.change(setByOID("pg_constraint", k.OID, "conkey", array(k.Columns)))
 		}
 		for _, i := range r.Indexes {
 			var keys []int16
 			for _, key := range i.Columns {
 				keys = append(keys, key.Num)
 			}
-			w.add("UPDATE pg_index SET indkey = ?2 WHERE indexrelid = ?1", []types.Value{number(i.OID), vector(keys)})
+			w.change(UpdateRows("pg_index", []string{"indkey"}, []string{"indexrelid"}, vector(keys), number(i.OID)))
 		}
 	}
 }

@@ -97,9 +97,6 @@ func (r *row) identity() string {
 	return string(b)
 }
 
-// insertSQL returns the statement that inserts a row.
-func (t *table) insertSQL() string { return InsertRow(t.name, t.columns).SQL }
-
 // named returns the columns with some places.
 func (t *table) named(places []int) []string {
 	names := make([]string, len(places))
@@ -114,8 +111,4 @@ func appendSeparated(b []byte, i int, separator string) []byte {
 		return b
 	}
 	return append(b, separator...)
-}
-
-func appendParam(b []byte, n int) []byte {
-	return strconv.AppendInt(append(b, '?'), int64(n), 10)
 }

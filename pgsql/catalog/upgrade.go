@@ -19,7 +19,6 @@ const SystemRelation = 1
 const (
 	// A release before the first upgrade has made no column for it.
 	addSystemVersionSQL = `ALTER TABLE polyreme_catalog ADD COLUMN system_version INTEGER NOT NULL DEFAULT 0`
-	setSystemVersionSQL = `UPDATE polyreme_catalog SET system_version = ?1`
 )
 
 // Upgrading is what brings a database of an older release up to this one.
@@ -71,7 +70,7 @@ func Upgrade(query Query, views ViewAnalysis) (*Upgrading, error) {
 		return nil, err
 	}
 	if state.systemVersion == 0 {
-		u.ops.add(addSystemVersionSQL, nil)
+		u.ops.define(addSystemVersionSQL)
 	}
 	if err := u.systemRows(); err != nil {
 		return nil, err
@@ -86,9 +85,15 @@ func Upgrade(query Query, views ViewAnalysis) (*Upgrading, error) {
 		edit.renewDependencies(views.Dependencies)
 	}
 	u.ops.ops = append(u.ops.ops, edit.Operations()...) // these make the next version of the schema
-	u.ops.add(addUnversionedSQL, nil)
-	u.ops.add(setRelationVersionSQL, []types.Value{types.IntValue(SystemRelation)})
-	u.ops.add(setSystemVersionSQL, []types.Value{types.IntValue(syscat.Version)})
+	err = query(unversionedSQL, nil, func(v []types.Value) error {
+		u.ops.setVersion(v[0].Int64())
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	u.ops.setVersion(SystemRelation)
+	u.ops.change(UpdateRows("polyreme_catalog", []string{"system_version"}, nil, number(syscat.Version)))
 	result := &Upgrading{Ops: u.ops.ops, Files: c.Files, ReliesOn: []ObjectVersion{{SystemRelation, version}, {SharedRelation, c.sharedVersion}}}
 	edit.ReliesOn(func(oid uint32, version uint64) {
 		result.ReliesOn = append(result.ReliesOn, ObjectVersion{oid, version})
@@ -132,11 +137,16 @@ func (u *upgrade) systemRows() error {
 			u.create(r)
 		}
 	}
-	u.ops.add(`UPDATE pg_namespace SET nspacl = ?1 WHERE oid = 2200 AND instr(nspacl, CAST('pg_database_owner' AS BLOB))`, // lists had names
-		[]types.Value{types.ACLValue(Empty().ACL(Empty().Owned(PublicOID)))})
-	for _, sql := range authoritySQL {
-		u.ops.add(sql, nil)
+	const withNames = `SELECT nspacl FROM pg_namespace WHERE oid = 2200 AND instr(nspacl, CAST('pg_database_owner' AS BLOB))` // Lists had names.
+	err := u.query(withNames, nil, func(old []types.Value) error {
+		list := types.ACLValue(Empty().ACL(Empty().Owned(PublicOID)))
+		u.ops.change(UpdateRows("pg_namespace", []string{"nspacl"}, []string{"oid", "nspacl"}, list, number(PublicOID), old[0].Clone()))
+		return nil
+	})
+	if err != nil {
+		return err
 	}
+	u.ops.addAuthority()
 	for _, name := range syscat.Names {
 		if u.shared && slices.ContainsFunc(sharedTables, func(t *table) bool { return t.name == name }) {
 			continue
@@ -181,11 +191,11 @@ func (u *upgrade) readState() (version uint64, err error) {
 // create makes a system table and the indexes that are not there.
 func (u *upgrade) create(r *Relation) {
 	if !u.exists[r.Physical] {
-		u.ops.add(createSystemTable(r), nil)
+		u.ops.define(createSystemTable(r))
 	}
 	for _, i := range r.Indexes {
 		if i.Physical != "" && !u.exists[i.Physical] {
-			u.ops.add(createSystemIndex(r, i), nil)
+			u.ops.define(createSystemIndex(r, i))
 		}
 	}
 }
@@ -228,10 +238,10 @@ func (u *upgrade) compare(r *Relation, rows *syscat.Table) error {
 	}
 	slices.SortFunc(gone, func(a, b types.Value) int { return cmp.Compare(a.Int64(), b.Int64()) })
 	for _, rowid := range gone {
-		u.ops.add(`DELETE FROM "`+r.Physical+`" WHERE "`+r.RowID+`" = ?1`, []types.Value{rowid})
+		u.ops.change(DeleteRows(r.Physical, []string{r.RowID}, rowid))
 	}
 	for _, row := range inserts {
-		u.ops.add(t.insertSQL(), row)
+		u.ops.change(InsertRow(t.name, t.columns, row...))
 	}
 	return nil
 }

@@ -5,7 +5,6 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/descriptor"
-	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -84,8 +83,8 @@ func (d *Planner) dropEntriesOps(i *catalog.Index) []Op {
 	case !i.Inverted:
 		return []Op{{Step: DropIndex, Params: textValues(i.Physical)}}
 	}
-	drop := "DROP TRIGGER IF EXISTS " + i.Physical // Up to format 7, triggers kept the postings.
-	return []Op{{SQL: drop + "i"}, {SQL: drop + "u"}, {SQL: drop + "d"}, {Step: DropTables, Params: []types.Value{types.TextValue(i.Physical)}}}
+	drop := func(event string) Op { return Op{Step: DropTrigger, Params: textValues(i.Physical + event)} } // Up to format 7, triggers kept the postings.
+	return []Op{drop("i"), drop("u"), drop("d"), {Step: DropTables, Params: textValues(i.Physical)}}
 }
 
 // buildAgain gives an index all its entries anew.

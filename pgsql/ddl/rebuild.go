@@ -156,10 +156,8 @@ func (t *alteration) testsOfChecks() (tests []rowTest) {
 // no column has a missing value. Like reltuples, relfilenode is in the rows of pg_class alone.
 func (t *alteration) showRewrite() {
 	renumber := opOf(catalog.UpdateRows("pg_class", []string{"relfilenode"}, []string{"oid"}))
-	renumber.Sets = 0
 	add := func(oid uint32) {
 		renumber.Params = append(renumber.Params, types.IntValue(int64(t.Edit.NewOID())), types.IntValue(int64(oid)))
-		renumber.Sets++
 	}
 	add(t.r.OID)
 	for _, i := range t.r.Indexes {
@@ -238,7 +236,7 @@ func (t *alteration) copyOp(name string) Op {
 	}
 	insert := "INSERT INTO " + name + " (" + strings.Join(into, ", ") + ") "
 	if t.unattended {
-		return Op{SQL: insert + "SELECT " + strings.Join(from, ", ") + " FROM " + t.old.Physical, Verb: VerbFirst, Builds: t.r.Physical}
+		return Op{Step: CopyRows, SQL: insert + "SELECT " + strings.Join(from, ", ") + " FROM " + t.old.Physical, Verb: VerbFirst, Builds: t.r.Physical}
 	}
 	return Op{Step: StoreRows, SQL: insert + "VALUES (?" + strings.Repeat(", ?", len(into)-1) + ")", Table: name, Verb: VerbFirst}
 }

@@ -1,20 +1,11 @@
 package ddl
 
 import (
-	"slices"
 	"strings"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
-)
-
-const (
-	ofStatistic = " WHERE starelid = ?1 AND staattnum = ?2 AND stainherit = ?3"
-	// addStatistic gives a column an empty row in pg_statistic, if it has none and ?4 is true. It runs for all changes, because the nodes
-	// read statistics anew only after an INSERT into that table (sqlfsm.Store.Analyzed).
-	addStatistic = "INSERT INTO pg_statistic SELECT NULL, ?1, ?2, ?3, 0.0, 0, 0.0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0," +
-		" NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL WHERE ?4 AND NOT EXISTS (SELECT 1 FROM pg_statistic" + ofStatistic + ")"
 )
 
 // RestoreStats plans a change of the statistics of a relation or of a column.
@@ -23,15 +14,13 @@ func (d *Planner) RestoreStats(s *ast.RestoreStatsStmt) *Change {
 		d.names.Use(r) // That replicates it.
 	}
 	key := []types.Value{types.IntValue(int64(s.Relation)), types.IntValue(int64(s.Column)), types.BoolValue(s.Inherited)}
-	adds := s.Column != 0 && !s.Clears
-	first := Op{SQL: addStatistic, Params: append(slices.Clip(key), types.BoolValue(adds))}
-	if adds {
-		first.Rows = &catalog.RowChange{Table: "pg_statistic", Action: catalog.Insert, Where: statisticKey}
+	// The nodes read statistics anew only after an insertion into pg_statistic (sqlfsm.Store.Analyzed), so each change begins with one.
+	d.ChangeRows(catalog.AddStatistic(s.Relation, s.Column, s.Inherited, nil))
+	if s.Clears || s.Column == 0 {
+		d.ChangeRows(catalog.DeleteRows("pg_statistic", catalog.StatisticKey, key...))
 	}
-	d.add(first)
 	switch {
 	case s.Clears:
-		d.ChangeRows(catalog.DeleteRows("pg_statistic", statisticKey, key...))
 	case s.Column == 0:
 		for _, v := range s.Values {
 			d.restoreSize(d.names.Catalog.RelationByOID(s.Relation), v)
@@ -45,7 +34,7 @@ func (d *Planner) RestoreStats(s *ast.RestoreStatsStmt) *Change {
 			}
 			columns, values = append(columns, v.Column), append(values, v.Value)
 		}
-		d.ChangeRows(catalog.UpdateRows("pg_statistic", columns, statisticKey, append(values, key...)...))
+		d.ChangeRows(catalog.UpdateRows("pg_statistic", columns, catalog.StatisticKey, append(values, key...)...))
 	}
 	return d.Finish()
 }
@@ -58,5 +47,3 @@ func (d *Planner) restoreSize(r *catalog.Relation, v ast.CatalogValue) {
 	}
 	d.ChangeRows(op)
 }
-
-var statisticKey = []string{"starelid", "staattnum", "stainherit"}

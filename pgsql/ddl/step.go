@@ -42,12 +42,12 @@ func withoutColumns(define Op, columns []types.Value) Op {
 
 // fillOp gives all rows one value in a column that has just been defined. Its Scan computes that value, which is the last parameter.
 func fillOp(r *catalog.Relation, c *catalog.Column) Op {
-	return Op{Step: FillColumn, SQL: "SELECT ?", Params: textValues(r.Physical, c.Physical)}
+	return Op{Step: FillColumn, Params: textValues(r.Physical, c.Physical)}
 }
 
 // indexOp creates the physical index. Unless that is a plain one, it stays empty until COMMIT brings its keys.
 func (d *Planner) indexOp(r *catalog.Relation, i *catalog.Index) Op {
-	op := Op{Defines: i.Physical, Index: i.OID, Params: []types.Value{}, Bare: !descriptor.IsPlain(d.names.Catalog, i)}
+	op := Op{Defines: i.Physical, Index: i.OID, Bare: !descriptor.IsPlain(d.names.Catalog, i)}
 	switch {
 	case i.Inverted:
 		d.checkNearest(i)
@@ -71,5 +71,5 @@ func (d *Planner) createStored(r *catalog.Relation) {
 func (d *Planner) ChangeRows(op catalog.Op) { d.add(opOf(op)) }
 
 func opOf(op catalog.Op) Op {
-	return Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets, Rows: op.Rows}
+	return Op{Step: EditRows, Params: op.Params, Rows: op.Rows}
 }

@@ -5,7 +5,6 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
-	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -94,10 +93,7 @@ func (d *Planner) showTruncation(tables []*catalog.Relation) []Op {
 
 // restartSequence sets a sequence back to its start.
 func restartSequence(seq *catalog.Relation) Op {
-	return Op{
-		SQL:    "UPDATE polyreme_sequence SET last_value = ?2, is_called = 0 WHERE oid = ?1",
-		Params: []types.Value{types.IntValue(int64(seq.OID)), types.IntValue(seq.Sequence.Start)},
-	}
+	return opOf(catalog.SetSequence(seq.OID, seq.Sequence.Start, false))
 }
 
 func addRelation(rels []*catalog.Relation, rel *catalog.Relation) []*catalog.Relation {

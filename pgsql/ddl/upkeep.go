@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/rowedit"
 	"polyreme/pgsql/types"
 )
 
@@ -62,19 +63,10 @@ func advanceFilenodes(step int64, relations []uint32) []Op {
 	if len(relations) == 0 {
 		return nil
 	}
-	op := Op{SQL: "UPDATE pg_class SET relfilenode = (relfilenode + ?1) % 4294967296 WHERE oid = ?2 AND relfilenode <> 0", Sets: len(relations), Rows: filenodeStep}
+	op := opOf(catalog.UpdateRows("pg_class", []string{"relfilenode"}, []string{"oid"}))
+	op.Rows.Rule = rowedit.Filenode
 	for _, oid := range relations {
 		op.Params = append(op.Params, types.IntValue(step), types.IntValue(int64(oid)))
 	}
 	return []Op{op}
-}
-
-var filenodeStep = &catalog.RowChange{
-	Table: "pg_class", Action: catalog.Update, Set: []string{"relfilenode"}, Where: []string{"oid"},
-	Derive: func(old, step types.Value) types.Value {
-		if old.Int64() == 0 {
-			return old
-		}
-		return types.IntValue((old.Int64() + step.Int64()) % (1 << 32))
-	},
 }

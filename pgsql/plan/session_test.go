@@ -53,8 +53,8 @@ func newSession(t testing.TB) *session {
 		}
 	}
 	for _, op := range catalog.Genesis() {
-		if err := s.run(ddl.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets}, nil, nil); err != nil {
-			t.Fatalf("%s: %v", op.SQL, err)
+		if err := op.Run(s.query); err != nil {
+			t.Fatal(err)
 		}
 	}
 	if err := conn.Exec("COMMIT"); err != nil {
@@ -71,13 +71,15 @@ func (s *session) query(sql string, params []types.Value, yield func([]types.Val
 	return s.run(ddl.Op{SQL: sql}, params, yield)
 }
 
-// run runs one SQLite statement, once for each set of parameters.
+// run runs one step of DDL, or one query.
 func (s *session) run(op ddl.Op, params []types.Value, yield func([]types.Value) error) error {
 	var names []string
 	for _, name := range op.Params {
 		names = append(names, string(name.Bytes))
 	}
 	switch op.Step {
+	case ddl.EditRows:
+		return catalog.Op{Rows: op.Rows, Params: op.Params}.Run(s.query)
 	case ddl.AddIndex:
 		return s.conn.AddEmptyIndex(op.SQL)
 	case ddl.DefineTable, ddl.DropColumns:
@@ -88,51 +90,28 @@ func (s *session) run(op ddl.Op, params []types.Value, yield func([]types.Value)
 		return s.conn.Clear(names)
 	case ddl.DropIndex:
 		return s.conn.DropIndex(names[0])
-	case ddl.FillColumn, ddl.StoreRows: // Only a node alters a table that has rows.
+	case ddl.FillColumn, ddl.StoreRows, ddl.DropTrigger: // Only a node alters a table that has rows.
 		return nil
-	case ddl.MakeUniqueIndex:
-		op.Params = nil
 	}
 	stmt, err := s.conn.Prepare(op.SQL)
 	if err != nil {
 		return fmt.Errorf("%s: %w", op.SQL, err)
 	}
 	defer stmt.Close()
-	if op.Params != nil {
-		params = op.Params
+	if err := stmt.BindAll(params); err != nil {
+		return err
 	}
-	sets := max(op.Sets, 1)
-	n := len(params) / sets
-	for set := range sets {
-		for i, v := range params[set*n : (set+1)*n] {
-			if i >= stmt.ParameterCount() {
-				break
-			}
-			if err := stmt.Bind(i+1, v); err != nil {
-				return err
-			}
+	for {
+		row, err := stmt.NextRow()
+		if row == nil {
+			return err
+		} else if yield == nil {
+			continue
 		}
-		for {
-			more, err := stmt.Step()
-			if err != nil {
-				return err
-			}
-			if !more {
-				break
-			}
-			row := make([]types.Value, stmt.ColumnCount())
-			for i := range row {
-				row[i] = stmt.Column(i).Clone()
-			}
-			if yield != nil {
-				if err := yield(row); err != nil {
-					return err
-				}
-			}
+		if err := yield(row); err != nil {
+			return err
 		}
-		stmt.Reset()
 	}
-	return nil
 }
 
 // execute plans a query without statistics, and has the executor run it.

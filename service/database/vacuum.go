@@ -48,7 +48,7 @@ func (d *Database) clearDropped(ctx context.Context, oid uint32) error {
 		if table == nil || table.System {
 			return nil
 		}
-		op, next, left, err := d.Store.ClearDropped(ctx, table.Physical, first)
+		op, next, left, err := d.Store.ClearDropped(ctx, table, first)
 		if err != nil {
 			return err
 		}

@@ -4,11 +4,11 @@ package oid
 
 import (
 	"context"
-	"fmt"
 	"sync"
 	"time"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/rowedit"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -39,11 +39,8 @@ const (
 	drawn = 1024
 )
 
-// drawSQL reserves OIDs, which have 32 bits, and returns the first one after them. It passes
-// over those of declared types.
-var drawSQL = fmt.Sprintf(`UPDATE polyreme_catalog SET next_oid = ?1 +
-	CASE WHEN next_oid < %[2]d AND next_oid + ?1 > %[1]d THEN %[2]d ELSE next_oid END
-	WHERE next_oid + ?1 <= 4294967295 RETURNING next_oid`, types.DeclaredFrom, types.DeclaredEnd)
+// drawing reserves OIDs. Its new value is the first one after them.
+var drawing = &rowedit.Edit{Table: "polyreme_catalog", Action: rowedit.Update, Set: []string{"next_oid"}, Rule: rowedit.OIDs}
 
 // kept returns a range that has at least n OIDs, if there is one.
 func (o *Reserve) kept(n uint32) (r catalog.OIDs, ok bool) {
@@ -77,7 +74,7 @@ func (o *Reserve) Take(ctx context.Context, n uint32, limit time.Duration) (cata
 	result, _, err := o.log.ProposeWithin(ctx, &raftlog.Entry{
 		Moment: raftlog.Moment{Time: raftlog.Microseconds(o.now())},
 		Operations: []raftlog.Operation{{
-			Kind: raftlog.OpExec, SQL: drawSQL, Params: []types.Value{types.IntValue(int64(n))}, Returns: true,
+			Kind: raftlog.OpEdit, Edit: drawing, Params: []types.Value{types.IntValue(int64(n))}, Returns: true,
 		}},
 	}, limit)
 	switch {

@@ -21,8 +21,6 @@ const (
 	targetsMax    = 2000 // of all columns of a table, which bounds sample and entry
 	rowsPerTarget = 300  // Chaudhuri, Motwani and Narasayya 1998, "Random Sampling for Histogram Construction"
 
-	insertColumn = "INSERT INTO pg_statistic VALUES (NULL, ?1, ?2, 0, ?3, ?4, ?5, iif(?6 ISNULL, 0, 1), iif(?8 ISNULL, 0, 2), iif(?9 ISNULL, 0, 3)," +
-		" 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, ?7, NULL, ?9, NULL, NULL, CAST(?6 AS TEXT), CAST(?8 AS TEXT), NULL, NULL, NULL)"
 	selectRows    = "SELECT oid, reltuples FROM pg_class WHERE oid IN (SELECT value FROM json_each(?1))"
 	selectColumns = "SELECT starelid, staattnum, stanullfrac, stawidth, stadistinct, stavalues1, stanumbers1, stavalues2, stanumbers3" +
 		" FROM pg_statistic WHERE NOT stainherit AND starelid IN (SELECT value FROM json_each(?1))"
@@ -126,20 +124,24 @@ func elementsOf(v types.Value) []types.Value {
 	return array.Elems
 }
 
-// stored gives the parameters of insertColumn, from the third on.
-func stored(c *distribution.Column, rows float64, env *types.Env) []types.Value {
+// showColumn returns the operation that gives a column its row in pg_statistic.
+func showColumn(table uint32, column int16, c *distribution.Column, rows float64, env *types.Env) catalog.Op {
 	text := func(v types.Value) types.Value { return types.TextBytes(types.AppendText(nil, c.Type, -1, v, env)) }
-	distinct, correlation := c.Distinct, []float64{}
+	distinct := c.Distinct
 	if distinct > rows/10 { // they grow with the table
 		distinct /= -rows
 	}
+	values := map[string]types.Value{"stanullfrac": float4(c.Nulls), "stawidth": types.IntValue(int64(c.Width)), "stadistinct": float4(distinct)}
+	if common := arrayOf(c.Common, text); !common.IsNull() { // anyarray is stored as text
+		values["stakind1"], values["stavalues1"], values["stanumbers1"] = types.IntValue(1), types.TextBytes(common.Bytes), arrayOf(c.Frequencies, float4)
+	}
+	if bounds := arrayOf(c.Bounds, text); !bounds.IsNull() {
+		values["stakind2"], values["stavalues2"] = types.IntValue(2), types.TextBytes(bounds.Bytes)
+	}
 	if c.Common != nil || c.Bounds != nil {
-		correlation = append(correlation, c.Correlation)
+		values["stakind3"], values["stanumbers3"] = types.IntValue(3), arrayOf([]float64{c.Correlation}, float4)
 	}
-	return []types.Value{
-		float4(c.Nulls), types.IntValue(int64(c.Width)), float4(distinct),
-		arrayOf(c.Common, text), arrayOf(c.Frequencies, float4), arrayOf(c.Bounds, text), arrayOf(correlation, float4),
-	}
+	return catalog.AddStatistic(table, column, false, values)
 }
 
 // load reads what is stored of some tables, but for columns whose texts are no values any more: an enum's were renamed. It takes

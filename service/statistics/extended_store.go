@@ -11,43 +11,31 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/planner/distribution"
 	"polyreme/pgsql/types"
-	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
 
 // pg_statistic_ext_data has the distinct combinations and the dependencies as the texts that PostgreSQL shows, which are JSON, and the
 // common combinations as builtin.MCVItem. The expressions have rows in pg_statistic, as if they were the columns of their object.
 
-const (
-	insertExtended = "INSERT INTO pg_statistic_ext_data (stxoid, stxdinherit, stxdndistinct, stxddependencies, stxdmcv) VALUES (?1, 0, ?2, ?3, ?4)"
-	selectExtended = "SELECT stxoid, stxdndistinct, stxddependencies, stxdmcv FROM pg_statistic_ext_data WHERE stxoid IN (SELECT value FROM json_each(?1))"
-	// ifDropped ends a DELETE of what was gathered for an object which has been dropped meanwhile.
-	ifDropped = " AND NOT EXISTS (SELECT 1 FROM pg_statistic_ext WHERE oid = ?1)"
-)
+const selectExtended = "SELECT stxoid, stxdndistinct, stxddependencies, stxdmcv FROM pg_statistic_ext_data WHERE stxoid IN (SELECT value FROM json_each(?1))"
+
+var extendedColumns = []string{"stxoid", "stxdinherit", "stxdndistinct", "stxddependencies", "stxdmcv"}
 
 // extendedOps returns the operations that record the statistics objects of a table with so many rows, as far as these fit into an entry.
-func extendedOps(list []*distribution.Extended, rows float64, env *types.Env) (ops []raftlog.Operation) {
+func extendedOps(list []*distribution.Extended, rows float64, env *types.Env) (ops []catalog.Op) {
 	room := entryBytesMax
+	insert := func(op catalog.Op) { ops, room = catalog.AppendOp(ops, op), room-int(types.Footprint(op.Params)) }
 	for _, x := range list {
-		oid := types.IntValue(int64(x.OID))
-		drop := func(condition string) {
-			for _, op := range catalog.DropGathered(x.OID) {
-				ops = append(ops, raftlog.Operation{Kind: raftlog.OpExec, SQL: op.SQL + condition, Params: []types.Value{oid}})
-			}
-		}
-		if drop(""); x.Keys == nil || room < 0 {
+		if ops = append(ops, catalog.DropGathered(x.OID)...); x.Keys == nil || room < 0 {
 			continue
 		}
-		insert := func(sql string, params ...types.Value) {
-			ops, room = append(ops, raftlog.Operation{Kind: raftlog.OpExec, SQL: sql, Params: params}), room-int(types.Footprint(params))
-		}
-		insert(insertExtended, oid, distinctText(x), dependenciesText(x), commonText(x, env))
+		insert(catalog.InsertRow("pg_statistic_ext_data", extendedColumns,
+			types.IntValue(int64(x.OID)), types.BoolValue(false), distinctText(x), dependenciesText(x), commonText(x, env)))
 		for k, key := range x.Keys {
 			if key.Values != nil {
-				insert(insertColumn, append([]types.Value{oid, types.IntValue(int64(-keyNumber(x, k)))}, stored(key.Values, rows, env)...)...)
+				insert(showColumn(x.OID, int16(-keyNumber(x, k)), key.Values, rows, env))
 			}
 		}
-		drop(ifDropped)
 	}
 	return ops
 }

@@ -1,10 +1,8 @@
 package statistics
 
 import (
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"sync/atomic"
 
 	"polyreme/pgsql/catalog"
@@ -38,7 +36,7 @@ func AnalyzeLocal(trees storage.Snapshot, cat *catalog.Catalog, table *catalog.R
 		l.Operations = append(l.Operations, catalog.UpdateRows("pg_class", []string{"reltuples"}, []string{"oid"}, tuples, types.IntValue(int64(index.OID))))
 	}
 	for _, num := range slices.Sorted(maps.Keys(columns)) {
-		l.Operations = append(l.Operations, showColumn(oid, num, stored(columns[num], float64(rows), valueEnv(cat))))
+		l.Operations = append(l.Operations, showColumn(table.OID, num, columns[num], float64(rows), valueEnv(cat)))
 	}
 	return l, nil
 }
@@ -75,21 +73,6 @@ func describeLocal(trees storage.Snapshot, cat *catalog.Catalog, table *catalog.
 		described[columns[i].Num] = samples[i].Describe(float64(rows), target)
 	}
 	return described, err
-}
-
-// showColumn is insertColumn for a local table. values are those of stored.
-func showColumn(table types.Value, column int16, values []types.Value) catalog.Op {
-	columns := strings.Fields("stanullfrac stawidth stadistinct stavalues1 stanumbers1 stavalues2 stanumbers3 starelid staattnum")
-	values = append(values, table, types.IntValue(int64(column)))
-	for slot, name := range []string{"stavalues1", "stavalues2", "stanumbers3"} {
-		if v := &values[slices.Index(columns, name)]; !v.IsNull() {
-			if strings.HasPrefix(name, "stavalues") { // anyarray is stored as text
-				*v = types.TextBytes(v.Bytes)
-			}
-			columns, values = append(columns, fmt.Sprint("stakind", slot+1)), append(values, types.IntValue(int64(slot+1)))
-		}
-	}
-	return catalog.InsertRow("pg_statistic", columns, values...)
 }
 
 // Without returns what is still known of a table when some of its columns are dropped or get another type.

@@ -12,6 +12,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/planner/distribution"
+	"polyreme/pgsql/rowedit"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -208,7 +209,7 @@ const entryBytesMax = 1 << 20
 
 func (a Analyzer) record(ctx context.Context, cat *catalog.Catalog, all []counted) error {
 	for n := len(all); n > 0; n = min(n, len(all)) {
-		e := entryOf(all[:n], valueEnv(cat))
+		e := entryOf(cat, all[:n])
 		if n > 1 && len(raftlog.EncodeEntry(e)) > entryBytesMax {
 			n /= 2
 			continue
@@ -226,47 +227,57 @@ func (a Analyzer) record(ctx context.Context, cat *catalog.Catalog, all []counte
 	return nil
 }
 
-// showSize writes the rows and pages of a relation into pg_class. An index keeps its form there (catalog.IndexForms).
-var showSize = fmt.Sprintf("UPDATE pg_class SET reltuples = CAST(?2 AS REAL), relpages = ?3 + iif(relkind = 'i', relpages %% %d, 0) WHERE oid = ?1", catalog.IndexForms)
-
 // relpagesMax leaves room for the form of an index in an int4.
 const relpagesMax = math.MaxInt32 + 1 - catalog.IndexForms
 
-func entryOf(all []counted, env *types.Env) *raftlog.Entry {
-	e := &raftlog.Entry{Rehearsed: true}
+// showSize returns the operation that writes the rows and pages of a relation into pg_class.
+func showSize(oid uint32, rows, pages int64, rule rowedit.Rule) catalog.Op {
+	op := catalog.UpdateRows("pg_class", []string{"relpages", "reltuples"}, []string{"oid"}, types.IntValue(min(pages, relpagesMax)), float4(float64(rows)), types.IntValue(int64(oid)))
+	op.Rows.Rule = rule
+	return op
+}
+
+// operations returns those that show the statistics in the system catalogs.
+func (c counted) operations(env *types.Env) []catalog.Op {
+	if c.table.Key != nil {
+		c.pages = -1 // as PostgreSQL marks a partitioned table that was analyzed
+	}
+	ops := []catalog.Op{showSize(c.table.OID, c.rows+c.below, c.pages, rowedit.Given)}
+	for _, index := range c.indexes {
+		ops = catalog.AppendOp(ops, showSize(index.oid, index.rows, index.pages-index.pages%catalog.IndexForms, rowedit.IndexPages))
+	}
+	if c.sizesOnly {
+		return ops
+	}
+	ops = append(ops, catalog.DeleteRows("pg_statistic", []string{"starelid"}, types.IntValue(int64(c.table.OID))))
+	for _, num := range slices.Sorted(maps.Keys(c.columns)) {
+		ops = catalog.AppendOp(ops, showColumn(c.table.OID, num, c.columns[num], float64(c.rows), env))
+	}
+	return append(ops, extendedOps(c.extended, float64(c.rows), env)...)
+}
+
+func entryOf(cat *catalog.Catalog, all []counted) *raftlog.Entry {
+	e, env := &raftlog.Entry{Rehearsed: true}, valueEnv(cat)
 	estimate := raftlog.Operation{Kind: raftlog.OpEstimate}
-	shown := raftlog.Operation{Kind: raftlog.OpExec, SQL: showSize}
-	show := func(oid uint32, rows, pages int64) {
-		shown.Params = append(shown.Params, types.IntValue(int64(oid)), types.IntValue(int64(float32(rows))), types.IntValue(min(pages, relpagesMax)))
-		shown.Sets++
+	rely := func(oid uint32, version uint64) {
+		e.Dependencies = append(e.Dependencies, raftlog.Dependency{Relation: oid, Version: raftlog.SchemaVersion(version)})
 	}
 	for _, c := range all {
-		e.Dependencies = append(e.Dependencies, raftlog.Dependency{Relation: c.table.OID, Version: raftlog.SchemaVersion(c.table.Version)})
-		if c.table.Key != nil {
-			c.pages = -1 // as PostgreSQL marks a partitioned table that was analyzed
-		}
-		show(c.table.OID, c.rows+c.below, c.pages)
-		for _, index := range c.indexes {
-			show(index.oid, index.rows, index.pages-index.pages%catalog.IndexForms)
+		rely(c.table.OID, c.table.Version)
+		for _, op := range c.operations(env) {
+			e.Operations = append(e.Operations, raftlog.EditRows(op.Rows, op.Params...))
 		}
 		if c.sizesOnly {
 			continue
 		}
-		oid := types.IntValue(int64(c.table.OID))
-		e.Operations = append(e.Operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM pg_statistic WHERE starelid = ?1", Params: []types.Value{oid}})
-		insert := raftlog.Operation{Kind: raftlog.OpExec, SQL: insertColumn, Sets: len(c.columns)}
-		for _, num := range slices.Sorted(maps.Keys(c.columns)) {
-			insert.Params = append(append(insert.Params, oid, types.IntValue(int64(num))), stored(c.columns[num], float64(c.rows), env)...)
+		for _, x := range c.extended {
+			rely(x.OID, cat.VersionOf(x.OID))
 		}
-		if insert.Sets > 0 {
-			e.Operations = append(e.Operations, insert)
-		}
-		e.Operations = append(e.Operations, extendedOps(c.extended, float64(c.rows), env)...)
 		for _, l := range c.lines {
 			estimate.Params = append(estimate.Params, types.TextValue(c.table.Physical), types.TextValue(l.index), types.TextValue(strings.Trim(fmt.Sprint(l.numbers), "[]")))
 		}
 	}
-	if e.Operations = append(e.Operations, shown); estimate.Params != nil {
+	if estimate.Params != nil {
 		e.Operations = append(e.Operations, estimate)
 	}
 	return e

@@ -30,7 +30,7 @@ func Drop(ctx context.Context, cat *catalog.Catalog, schema string, now time.Tim
 	result, err := propose(ctx, &raftlog.Entry{
 		Moment: raftlog.Moment{Time: raftlog.Microseconds(now)}, ChangesSchema: true,
 		Dependencies: []raftlog.Dependency{{Relation: 0, Version: raftlog.SchemaVersion(cat.Version)}},
-		Operations:   plans.AppendOperations(nil, st, nil, 0),
+		Operations:   plans.AppendOperations(nil, st, 0),
 	})
 	switch {
 	case err != nil:

@@ -92,7 +92,11 @@ func GenesisIn(now time.Time, locale string, at level.Level) *raftlog.Entry {
 
 func addOperations(e *raftlog.Entry, ops []catalog.Op) {
 	for _, op := range ops {
-		e.Operations = append(e.Operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: op.SQL, Params: op.Params, Sets: op.Sets})
+		if op.Rows == nil {
+			e.Operations = append(e.Operations, raftlog.Define(op.Definition))
+		} else {
+			e.Operations = append(e.Operations, raftlog.EditRows(op.Rows, op.Params...))
+		}
 	}
 }
 

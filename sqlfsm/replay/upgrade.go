@@ -59,11 +59,8 @@ func RehearseUpgrade(conn *sqlite.Conn) (err error) {
 		return err
 	}
 	for _, op := range u.Ops {
-		width := len(op.Params) / op.Sets
-		for set := range op.Sets {
-			if err := query(op.SQL, op.Params[set*width:][:width], func([]types.Value) error { return nil }); err != nil {
-				return fmt.Errorf("%.60s: %w", op.SQL, err)
-			}
+		if err := op.Run(query); err != nil {
+			return err
 		}
 	}
 	_, err = catalog.Load(query)

@@ -28,7 +28,29 @@ type DeclaredTable struct {
 	// Parents are the foreign keys of the table, and Children those that refer to it. Both are sorted.
 	Parents, Children []DeclaredKey
 
-	reader fieldReader
+	reader  fieldReader
+	domains []domain
+}
+
+// domain says which values a column of a STRICT table takes.
+type domain struct {
+	affinity byte
+	notNull  bool
+}
+
+// Takes tells whether SQLite would store a value in the column at a place, and would not convert it.
+func (d *DeclaredTable) Takes(place int, v types.Value) bool {
+	switch column := d.domains[place]; {
+	case v.IsNull():
+		return !column.notNull && place != d.RowID
+	case column.affinity == lib.SQLITE_AFF_TEXT:
+		return v.Kind == types.Text
+	case column.affinity == lib.SQLITE_AFF_INTEGER:
+		return v.Kind == types.Int
+	case column.affinity == lib.SQLITE_AFF_REAL:
+		return v.Kind == types.Int || v.Kind == types.Float
+	}
+	return true
 }
 
 // DeclaredIndex is an index of such a table. The keys of its Tree have no comparisons yet.
@@ -58,6 +80,7 @@ func (c *Conn) DeclaredTable(name string) (d *DeclaredTable, err error) {
 	for i := range d.Missing {
 		column := columnAt(t, i)
 		d.Columns, d.Collations = append(d.Columns, ownString(column.FzCnName)), append(d.Collations, collationOf(column))
+		d.domains = append(d.domains, domain{byte(column.Faffinity), column.F__ccgo8&0xf != 0}) // These bits are Column.notNull.
 		if i == d.RowID {
 			d.reader.rowids = []int{i}
 			continue

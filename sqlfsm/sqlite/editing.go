@@ -54,6 +54,9 @@ func (e *Editing) Open(tree *storage.Tree) (*Editor, error) {
 	return k, k.open(lib.BTREE_WRCSR)
 }
 
+// ErrLostRow is the local fault of an index that names a row which its table lacks.
+var ErrLostRow = failCode(lib.SQLITE_CORRUPT, "find the row of an index entry")
+
 // End closes all editors.
 func (e *Editing) End() {
 	for _, k := range e.editors {

@@ -10,6 +10,8 @@
 // The changes of all indexes wait in memory, and are written in the order of each index (keys.go, postings.go). To delete a key that is
 // absent does nothing, and to insert one that is there replaces it. So a node with a damaged index still stores the same rows as the others.
 //
+// The rows of the system catalogs have no hashes. The writer finds them by the values of their columns (edit.go).
+//
 // # What it refuses
 //
 // The table writer of the client's node has decided all constraints, under locks. But locks can be lost, and some writes take none. So an entry is

@@ -32,8 +32,7 @@ func (w *Writer) writeRows(op *raftlog.Operation) error {
 	if err != nil {
 		return err
 	}
-	n := len(t.Columns)
-	w.old, w.new = slices.Grow(w.old[:0], n)[:n], slices.Grow(w.new[:0], n)[:n]
+	w.sizeRows(t)
 	defer w.forgetRow()
 	for params := range slices.Chunk(op.Params, width) {
 		if err := w.prepareRow(c, rows, params, numbers); err != nil {
@@ -51,6 +50,12 @@ func (w *Writer) writeRows(op *raftlog.Operation) error {
 	}
 	w.observer.Wrote(t.Tree.Name, int64(op.Sets))
 	return nil
+}
+
+// sizeRows makes room for an old and a new row of a table.
+func (w *Writer) sizeRows(t *table) {
+	n := len(t.Columns)
+	w.old, w.new = slices.Grow(w.old[:0], n)[:n], slices.Grow(w.new[:0], n)[:n]
 }
 
 // forgetRow drops all references to the entry and to pages.

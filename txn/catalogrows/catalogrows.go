@@ -12,6 +12,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/exec/storage"
+	"polyreme/pgsql/rowedit"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/spill"
@@ -55,7 +56,7 @@ func (r *Rows) View(c Content, cat *catalog.Catalog, under storage.Snapshot, sch
 			operations, r.local = append(operations, local.Show(st.Plan.Catalog, r.local, nil)...), nil
 		}
 		for _, op := range st.Plan.Ops {
-			operations = append(operations, catalog.Op{Params: op.Params, Sets: op.Sets, Rows: op.Rows})
+			operations = append(operations, catalog.Op{Params: op.Params, Rows: op.Rows})
 		}
 		r.statements, r.last = r.statements+1, st
 	}
@@ -113,16 +114,16 @@ func (e editor) apply(op catalog.Op) error {
 	if err != nil {
 		return err
 	}
-	for params := range slices.Chunk(op.Params, len(op.Params)/max(op.Sets, 1)) {
+	for params := range slices.Chunk(op.Params, change.Width()) {
 		found, err := e.find(table, change, params)
-		if err == nil && change.Action == catalog.Insert && found == nil {
+		if err == nil && change.Action == rowedit.Insert && found == nil {
 			err = insert(rows, table, slices.Concat(change.Set, change.Where), params)
 		}
 		for i := 0; err == nil && i < len(found); i++ {
 			switch found[i].Fields = rows.Fields(change.Set); change.Action {
-			case catalog.Update:
+			case rowedit.Update:
 				err = rows.Update(&found[i])
-			case catalog.Delete:
+			case rowedit.Delete:
 				err = rows.Delete(&found[i])
 			}
 		}
@@ -146,7 +147,7 @@ func insert(rows *writebuffer.Table, table *catalog.Relation, columns []string, 
 }
 
 // find returns the rows that a change is for, with their new values. It finds none for a change without Where.
-func (e editor) find(table *catalog.Relation, change *catalog.RowChange, params []types.Value) (found []writebuffer.Change, err error) {
+func (e editor) find(table *catalog.Relation, change *rowedit.Edit, params []types.Value) (found []writebuffer.Change, err error) {
 	if len(change.Where) == 0 {
 		return nil, nil
 	}
@@ -154,8 +155,8 @@ func (e editor) find(table *catalog.Relation, change *catalog.RowChange, params 
 	defer view.Release()
 	e.under.reuse()
 	trees, columns := view.Over(e.under, e.schema), change.Where
-	if change.Derive != nil {
-		columns = slices.Concat(columns, change.Set)
+	if change.Rule != rowedit.Given {
+		columns = slices.Concat(columns, change.Set[:1])
 	}
 	rows, err := storage.OpenRows(trees, &storage.Tree{Name: table.Physical}, storage.Named(columns...), len(columns))
 	if err != nil {
@@ -175,17 +176,20 @@ func (e editor) find(table *catalog.Relation, change *catalog.RowChange, params 
 			continue
 		}
 		c := writebuffer.Change{RowID: entries.RowID(), Values: slices.Clone(given)}
-		for i, old := range row[len(wanted):] {
-			c.Values[i] = change.Derive(old, given[i])
+		changes := true
+		if change.Rule != rowedit.Given {
+			c.Values[0], changes = change.Rule.Next(row[len(wanted)], given[0])
 		}
-		found = append(found, c)
+		if changes {
+			found = append(found, c)
+		}
 	}
 	return found, err
 }
 
 // path returns the best tree for the rows that have some values, and what their entries begin with there.
 func (e editor) path(table *catalog.Relation, columns []string, values []types.Value) (best *storage.Tree, prefix []types.Value) {
-	best, columns = &storage.Tree{Name: table.Physical}, columns[:min(len(columns), catalog.SearchedMax)]
+	best, columns = &storage.Tree{Name: table.Physical}, columns[:min(len(columns), rowedit.SearchedMax)]
 	if at := slices.Index(columns, table.RowID); at >= 0 {
 		return best, values[at:][:1]
 	}

@@ -18,7 +18,6 @@ import (
 // Statement is one whose operations the log runs: DDL or TRUNCATE.
 type Statement struct {
 	Plan     *plans.Plan
-	Params   []types.Value
 	Settings *settings.State
 	// Tables are those whose rows it changes.
 	Tables []uint32
@@ -216,7 +215,7 @@ func (st *Statement) builtAhead(definition string) *Built {
 
 // operations are those of its plan, with what the client's node has done for them. Those that store rewritten rows have none yet.
 func (st *Statement) operations(format raftlog.Version) []raftlog.Operation {
-	operations := plans.AppendOperations(nil, st.Plan.Statement, st.Params, st.Number)
+	operations := plans.AppendOperations(nil, st.Plan.Statement, st.Number)
 	for i := range operations {
 		if op := &operations[i]; op.Kind == raftlog.OpFillColumn {
 			op.Params = append(slices.Clip(op.Params), st.Missing[[2]string{string(op.Params[0].Bytes), string(op.Params[1].Bytes)}])
