@@ -139,7 +139,7 @@ func benchmarkWriter(b *testing.B, m *machine, end func() error) {
 		for _, op := range transaction {
 			op.Params = []types.Value{types.IntValue(key%10000 + 1)}
 			var result raftlog.StatementResult
-			if err := a.executor.exec(&op, &result, true); err != nil {
+			if err := a.executor.sql.Exec(&op, &result, true); err != nil {
 				b.Fatal(err)
 			}
 		}

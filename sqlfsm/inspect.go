@@ -10,6 +10,7 @@ import (
 	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/legacy"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/sqlfsm/treewriter"
 )
@@ -34,9 +35,9 @@ func (r *Reader) Digest(condition *raftlog.Operation) ([]byte, error) {
 		digest, err := treewriter.Digest(r.Conn, condition)
 		return digest, r.Err(err)
 	}
-	x := executor{conn: r.Conn, env: r.Env}
-	err := x.exec(condition, new(raftlog.StatementResult), true)
-	return x.digest, r.Err(err)
+	x := legacy.Executor{Conn: r.Conn, Env: r.Env}
+	err := x.Exec(condition, new(raftlog.StatementResult), true)
+	return x.Digest, r.Err(err)
 }
 
 // SequencesBelow returns the conditions that some sequences have not reached some values, or nil if one of them has.

@@ -7,16 +7,53 @@ import (
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/legacy"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/sqlfsm/violation"
 )
 
 // The way from the executor to package legacy
 
-// execOld implements legacy.Exec.
-func (x *executor) execOld(op *raftlog.Operation, result *raftlog.StatementResult) error {
-	if op.Kind == raftlog.OpChangeRow {
-		return x.changeRows(op, result)
+// runOld is run for the kinds that have SQLite's statements.
+func (x *executor) runOld(session uint64, op *raftlog.Operation, result *raftlog.StatementResult, digest bool) error {
+	switch {
+	case op.Kind == raftlog.OpChangeRow:
+		return x.sql.ChangeRows(op, result)
+	case op.Kind == raftlog.OpExec && op.Sets <= 1:
+		return x.sql.Exec(op, result, digest)
+	case op.Kind == raftlog.OpExec:
+		return x.atomically(func() error { return x.sql.Exec(op, result, digest) })
+	case op.Kind == raftlog.OpStageExec:
+		return x.atomically(func() error { return x.stageOf(session, op).Exec(&x.sql, op, result) })
 	}
-	return x.exec(op, result, false)
+	return x.atomically(func() error { return x.oldBuild(Build(op.Stage)).Apply(op, result) })
+}
+
+// watchStatement implements legacy.Executor.Watch.
+func (x *executor) watchStatement(stmt *sqlite.Stmt, op *raftlog.Operation) (done func()) {
+	before := x.conn.TotalChanges()
+	if x.footprint != nil {
+		x.footprint.watch(x.conn, stmt, op)
+	}
+	return func() {
+		if x.footprint != nil {
+			x.footprint.end(x.conn, stmt)
+		}
+		if x.used != nil {
+			x.ran(stmt, x.conn.TotalChanges()-before)
+		}
+	}
+}
+
+// ran follows a statement that has changed so many rows. One that has no parameters and changes no row stands for a table that was emptied,
+// patched or replaced.
+func (x *executor) ran(stmt *sqlite.Stmt, rows int64) {
+	if rows == 0 && stmt.ParameterCount() == 0 {
+		rows = wholeTable
+	}
+	for _, a := range stmt.Accesses() {
+		if a.Table != "" {
+			x.used(a, rows)
+		}
+	}
 }
 
 func (x *executor) stageOf(session uint64, op *raftlog.Operation) legacy.Stage {
@@ -25,7 +62,7 @@ func (x *executor) stageOf(session uint64, op *raftlog.Operation) legacy.Stage {
 
 func (x *executor) oldBuild(b Build) legacy.IndexBuild {
 	return legacy.IndexBuild{
-		Conn: x.conn, Exec: x.execOld, Name: b.name(), Keys: b.tree(0), Parts: b.parts(), Changed: b.changed(), Untracked: x.marksRowIDs, Lost: ErrBuildLost,
+		Executor: &x.sql, Name: b.name(), Keys: b.tree(0), Parts: b.parts(), Changed: b.changed(), Untracked: x.marksRowIDs, Lost: ErrBuildLost,
 	}
 }
 
@@ -56,7 +93,7 @@ func (x *executor) fillPatch(b Build, records []types.Value) error {
 	}
 	records = append([]types.Value{types.BlobValue(first)}, records[1:]...)
 	fill := raftlog.Operation{Kind: raftlog.OpExec, SQL: "INSERT INTO " + b.tree(0) + " VALUES (?1)", Params: records, Sets: len(records)}
-	return x.exec(&fill, new(raftlog.StatementResult), false)
+	return x.sql.Exec(&fill, new(raftlog.StatementResult), false)
 }
 
 // rehearseByHook is rehearse up to format 7.
@@ -65,9 +102,9 @@ func (t *twoPhase) rehearseByHook(e *raftlog.Entry) (result raftlog.Result, kept
 	if t.format.Has(raftlog.PreparedLocks) {
 		log.Refusal = ErrTooLargeToPrepare
 	}
-	t.executor.log = log
+	t.executor.sql.Log = log
 	result, err = t.try(e)
-	if t.executor.log = nil; err != nil || result.Status != raftlog.Applied {
+	if t.executor.sql.Log = nil; err != nil || result.Status != raftlog.Applied {
 		return result, nil, err
 	}
 	ok := log.IsWhole()
@@ -90,4 +127,25 @@ func (t *twoPhase) rehearseByHook(e *raftlog.Entry) (result raftlog.Result, kept
 		result = failed(0, ErrTooLargeToPrepare)
 	}
 	return result, kept, err
+}
+
+// checkDeferred checks, at the end of an entry, the foreign keys declared
+// INITIALLY DEFERRED, and those that the entry had deferred itself. SQLite would do
+// so at COMMIT, which here is that of a whole group.
+func (a *applier) checkDeferred(e *raftlog.Entry) error {
+	if !a.writer.conn.DeferredForeignKeys() {
+		return nil
+	}
+	if e.ChangesSchema {
+		violated, err := violation.Remaining(a.writer.conn)
+		if err != nil || violated == nil {
+			return err
+		}
+	}
+	return violation.ErrDeferred
+}
+
+// changesRows tells whether a step of the entry travels as row changes.
+func changesRows(e *raftlog.Entry) bool {
+	return slices.ContainsFunc(e.Operations, func(op raftlog.Operation) bool { return op.Table != "" })
 }

@@ -215,3 +215,9 @@ func (a *applier) movesAt(e *raftlog.Entry, result raftlog.Result) raftlog.Index
 	}
 	return a.where.index
 }
+
+// RowID names a row of a user's table.
+type RowID struct {
+	Relation uint32
+	Row      int64
+}

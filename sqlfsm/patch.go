@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm/sqlite"
 )
 
 // Row changes that go ahead of their entry (docs/decisions/0076)
@@ -75,7 +74,7 @@ func (a *applier) patch(op *raftlog.Operation) error {
 	}
 	for _, table := range p.Tables { // whoever has to know of a write learns of it in the same way on all nodes
 		if err == nil {
-			err = x.exec(&raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM " + sqlite.Quote(table) + " WHERE 0"}, new(raftlog.StatementResult), false)
+			err = x.changedWhole(table, " WHERE 0")
 		}
 	}
 	if err != nil || p.Last != 0 {

@@ -51,12 +51,12 @@ func (r *Replacement) Adopt() raftlog.Operation {
 }
 
 // vacate is OpVacateTables.
-func (x *executor) vacate(op *raftlog.Operation, result *raftlog.StatementResult) error {
+func (x *executor) vacate(op *raftlog.Operation) error {
 	x.unchecked, x.vacated = true, true
 	if err := x.conn.SetForeignKeys(false); err != nil {
 		return err
 	}
-	return x.clearTables(op, result)
+	return x.clearTables(op)
 }
 
 // adoptTrees is OpAdoptTrees.

@@ -238,13 +238,16 @@ func TestRowChangesAreStaged(t *testing.T) {
 
 // keepRows has a workspace keep its row changes, as apply does for a prepared transaction.
 func keepRows(w *Workspace) {
-	w.view.executor.log, w.view.executor.numbers = &legacy.RowLog{Digest: rowSHA.of, Room: math.MaxInt}, true
+	x := &w.view.executor.sql
+	if x.Log = (&legacy.RowLog{Digest: rowSHA.of, Room: math.MaxInt}); x.Lowest == nil {
+		x.Lowest = map[string]int64{}
+	}
 }
 
 // recorded returns the row changes since keepRows; ok is false where they cannot take the place of their statement.
 func recorded(w *Workspace, statement int) (operations []raftlog.Operation, ok bool, err error) {
-	log := w.view.executor.log
-	w.view.executor.log = nil
+	log := w.view.executor.sql.Log
+	w.view.executor.sql.Log = nil
 	if log.Foreign {
 		return nil, false, nil
 	}

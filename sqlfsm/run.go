@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/legacy"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/sqlfsm/treewriter"
 	"polyreme/sqlfsm/violation"
@@ -205,7 +206,7 @@ func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, erro
 	}
 	if op.Table != "" && op.Kind != raftlog.OpWrite {
 		err := x.run(e.Request.Session, op, &x.statements[op.Statement], false)
-		if rowConflict(err) {
+		if legacy.IsConflict(err) {
 			return false, nil
 		}
 		return true, err
@@ -217,7 +218,7 @@ func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, erro
 		return true, x.stageOf(e.Request.Session, op).Part(op, a.applied.clock)
 	case raftlog.OpFillPatch, raftlog.OpApplyPatch:
 		err := a.patch(op)
-		if rowConflict(err) {
+		if legacy.IsConflict(err) {
 			return false, nil
 		}
 		return true, err
@@ -244,7 +245,7 @@ func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, erro
 		if err != nil || op.Expect == nil {
 			return err == nil, err
 		}
-		return bytes.Equal(op.Expect, x.digest), nil
+		return bytes.Equal(op.Expect, x.sql.Digest), nil
 	}
 	return true, x.run(e.Request.Session, op, &x.statements[op.Statement], false)
 }
@@ -316,9 +317,9 @@ func (a *applier) explain(e *raftlog.Entry, op *raftlog.Operation, err error) (*
 	}
 	return violation.Explain(a.writer.conn, a.format, err, op, func(how violation.Manner, enough func() bool) error {
 		restore := a.sequences.rewind()
-		a.executor.rerun(how, enough)
+		a.executor.sql.Rerun(how, enough)
 		defer func() {
-			a.executor.rerun(violation.AsItIs, nil)
+			a.executor.sql.Rerun(violation.AsItIs, nil)
 			restore()
 		}()
 		for i := range operations {
@@ -341,6 +342,9 @@ func failed(statement int, err *pgerr.Error) raftlog.Result {
 
 // ConcurrentUpdate is the message of a validation that failed.
 const ConcurrentUpdate = "could not serialize access due to concurrent update"
+
+// ConcurrentDelete is PostgreSQL's message for a row that others have deleted since the snapshot.
+const ConcurrentDelete = "could not serialize access due to concurrent delete"
 
 // conflict is the result of an entry whose transaction would not see what its
 // client was shown.

@@ -149,11 +149,11 @@ func (s *Store) closeView(v *view) {
 func (w *Workspace) Run(op *raftlog.Operation) (result raftlog.StatementResult, err error) {
 	x := &w.view.executor
 	x.next(op)
-	x.digest = x.digest[:0]
+	x.sql.Digest = x.sql.Digest[:0]
 	w.Conn.SetVMStepLimit(w.store.config.stepsMax)
 	defer w.Conn.SetVMStepLimit(0)
 	err = x.run(0, op, &result, true)
-	result.Digest = slices.Clone(x.digest)
+	result.Digest = slices.Clone(x.sql.Digest)
 	return result, w.Err(err)
 }
 

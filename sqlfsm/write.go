@@ -86,6 +86,18 @@ func (w *writeWatch) Searched(table string) {
 	}
 }
 
+// changedWhole tells all who watch that a table was emptied, patched or replaced. Up to format 7 they learn that from a DELETE with some condition.
+func (x *executor) changedWhole(table, condition string) error {
+	if !x.marksRowIDs || x.conn.DeferredForeignKeys() {
+		return x.sql.Exec(&raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM " + sqlite.Quote(table) + condition}, new(raftlog.StatementResult), false)
+	}
+	if oid, ofUser := catalog.TableOID(table); ofUser && x.footprint != nil {
+		x.footprint.unlisted |= raftlog.TableMark(oid)
+	}
+	x.watch.Wrote(table, wholeTable)
+	return nil
+}
+
 // settleFor has the indexes complete before an operation that may read or define them.
 func (x *executor) settleFor(op *raftlog.Operation) error {
 	if op.Kind == raftlog.OpWrite || op.Kind == raftlog.OpMessage {

@@ -22,8 +22,7 @@ var trackers = [...]string{"_delete", "_update", "_updated", "_inserted"}
 
 // IndexBuild is one such build.
 type IndexBuild struct {
-	Conn *sqlite.Conn
-	Exec Exec
+	*Executor
 	// Name begins the names of its triggers. The others are those of its tables.
 	Name, Keys, Parts, Changed string
 	// Untracked tells that writes fire no triggers any more.
@@ -215,7 +214,7 @@ func (b IndexBuild) fillIndex(table string, keys []types.Value, width int, resul
 			continue
 		}
 		sql := "INSERT INTO " + table + " VALUES " + repeated("("+repeated("?", width, ", ")+")", rows, ", ")
-		if err := b.Exec(&raftlog.Operation{Kind: raftlog.OpExec, SQL: sql, Params: keys[:sets*rows*width], Sets: sets}, result); err != nil {
+		if err := b.run(&raftlog.Operation{Kind: raftlog.OpExec, SQL: sql, Params: keys[:sets*rows*width], Sets: sets}, result); err != nil {
 			return err
 		}
 		keys = keys[sets*rows*width:]

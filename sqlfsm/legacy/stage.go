@@ -60,7 +60,7 @@ func (s Stage) where() (sql string, params []types.Value) {
 
 // Exec runs an operation's statement over the rows staged for it and drops
 // them.
-func (s Stage) Exec(exec Exec, op *raftlog.Operation, result *raftlog.StatementResult) error {
+func (s Stage) Exec(x *Executor, op *raftlog.Operation, result *raftlog.StatementResult) error {
 	where, params := s.where()
 	chunks, err := s.Conn.Prepare("SELECT columns, count, data FROM polyreme_stage" + where + " ORDER BY id")
 	if err != nil {
@@ -89,7 +89,7 @@ func (s Stage) Exec(exec Exec, op *raftlog.Operation, result *raftlog.StatementR
 		if count == 0 {
 			continue
 		}
-		if err := runChunk(exec, op, result, columns, count, data); err != nil {
+		if err := runChunk(x, op, result, columns, count, data); err != nil {
 			return err
 		}
 		parts.Reset()
@@ -101,7 +101,7 @@ func (s Stage) Exec(exec Exec, op *raftlog.Operation, result *raftlog.StatementR
 }
 
 // runChunk runs the operation once for each row of one chunk.
-func runChunk(exec Exec, op *raftlog.Operation, result *raftlog.StatementResult, columns, count int, data []byte) error {
+func runChunk(x *Executor, op *raftlog.Operation, result *raftlog.StatementResult, columns, count int, data []byte) error {
 	rows := *op
 	rows.Kind, rows.Sets = raftlog.OpExec, count
 	if op.Table != "" {
@@ -111,7 +111,7 @@ func runChunk(exec Exec, op *raftlog.Operation, result *raftlog.StatementResult,
 	if _, err := raftlog.DecodeValues(data, rows.Params); err != nil {
 		return err
 	}
-	return exec(&rows, result)
+	return x.run(&rows, result)
 }
 
 // Discard drops staged rows.

@@ -7,7 +7,6 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
-	"polyreme/sqlfsm/violation"
 )
 
 // other runs an operation that is no SQL. SQLite's PRAGMA foreign_keys does nothing inside
@@ -42,7 +41,7 @@ func (x *executor) other(op *raftlog.Operation) error {
 		if op.SQL == "" && len(op.Params) == 3 {
 			return x.conn.Fill(string(op.Params[0].Bytes), string(op.Params[1].Bytes), op.Params[2])
 		} else if len(op.Params) >= 2 {
-			return x.fillColumn(op)
+			return x.sql.FillColumn(op)
 		}
 	case raftlog.OpDropTables:
 		if err := x.renumber(textsOf(op.Params), false); err != nil {
@@ -56,11 +55,11 @@ func (x *executor) other(op *raftlog.Operation) error {
 		if len(op.Params) == 1 {
 			return x.conn.DropIndex(string(op.Params[0].Bytes))
 		}
-	case raftlog.OpDefine:
-		return x.define(op.SQL)
+	case raftlog.OpDefine, raftlog.OpUniqueIndex: // SQLite makes the tree, and gives a plain index the keys of its table.
+		return x.conn.Run(op.SQL)
 	case raftlog.OpDropTrigger:
 		if len(op.Params) == 1 {
-			return x.define("DROP TRIGGER IF EXISTS " + sqlite.Quote(string(op.Params[0].Bytes)))
+			return x.conn.Run("DROP TRIGGER IF EXISTS " + sqlite.Quote(string(op.Params[0].Bytes)))
 		}
 	case raftlog.OpExpect, raftlog.OpRecheck:
 		return x.expect(op)
@@ -80,35 +79,8 @@ func (x *executor) other(op *raftlog.Operation) error {
 	return pgerr.New(pgerr.ProtocolViolation, "operation not understood: %d", op.Kind)
 }
 
-// define has SQLite enter a definition in sqlite_schema, and make its tree. A plain index gets the keys of its table.
-func (x *executor) define(definition string) error {
-	stmt, err := x.prepare(definition)
-	if err != nil {
-		return err
-	}
-	defer stmt.Release()
-	return stmt.Run()
-}
-
-// fillColumn is OpFillColumn up to format 7.
-func (x *executor) fillColumn(op *raftlog.Operation) error {
-	query, err := x.prepare(op.SQL)
-	if err != nil {
-		return err
-	}
-	var row []types.Value
-	if err = query.BindAll(op.Params[2:]); err == nil {
-		row, err = query.NextRow()
-	}
-	if query.Release(); row == nil {
-		return err
-	}
-	return x.conn.Fill(string(op.Params[0].Bytes), string(op.Params[1].Bytes), row[0])
-}
-
-// clearTables is OpClearTables. The DELETE finds no rows, and tells all who watch which tables have changed. Only while
-// foreign keys are violated it does the work itself, so that SQLite's count of these stays right.
-func (x *executor) clearTables(op *raftlog.Operation, result *raftlog.StatementResult) error {
+// clearTables is OpClearTables. Up to format 7, a DELETE does the work while foreign keys are violated, so that SQLite's count of these stays right.
+func (x *executor) clearTables(op *raftlog.Operation) error {
 	if op.Kind == raftlog.OpClearTables {
 		if err := x.capture.Truncate(op); err != nil {
 			return err
@@ -124,14 +96,14 @@ func (x *executor) clearTables(op *raftlog.Operation, result *raftlog.StatementR
 			return err
 		}
 	}
-	if x.log != nil {
-		x.log.Foreign = true
+	if x.sql.Log != nil {
+		x.sql.Log.Foreign = true
 	}
 	for _, table := range tables {
 		if err := x.spoilBuilds(table, false); err != nil {
 			return err
 		}
-		if err := x.exec(&raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM " + sqlite.Quote(table)}, result, false); err != nil {
+		if err := x.changedWhole(table, ""); err != nil {
 			return err
 		}
 	}
@@ -158,22 +130,6 @@ func (x *executor) enforce() error {
 	}
 	x.unchecked, x.vacated = false, false
 	return x.conn.SetForeignKeys(true)
-}
-
-// checkDeferred checks, at the end of an entry, the foreign keys declared
-// INITIALLY DEFERRED, and those that the entry had deferred itself. SQLite would do
-// so at COMMIT, which here is that of a whole group.
-func (a *applier) checkDeferred(e *raftlog.Entry) error {
-	if !a.writer.conn.DeferredForeignKeys() {
-		return nil
-	}
-	if e.ChangesSchema {
-		violated, err := violation.Remaining(a.writer.conn)
-		if err != nil || violated == nil {
-			return err
-		}
-	}
-	return violation.ErrDeferred
 }
 
 func textsOf(values []types.Value) (texts []string) {
