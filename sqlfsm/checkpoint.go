@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"polyreme/raftlog/durable"
+	"polyreme/sqlfsm/readers"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -131,7 +132,7 @@ func (c *checkpointer) caughtUp() bool {
 
 // pinned tells whether a reader is so old that to wait for it is pointless.
 func (c *checkpointer) pinned() bool {
-	oldest := c.store.readers.oldest()
+	oldest := c.store.readers.Oldest()
 	return !oldest.IsZero() && time.Since(oldest) > overlapAgeMax
 }
 
@@ -192,7 +193,7 @@ func (c *checkpointer) loop() {
 			c.background(c.store.config.TruncateBytes)
 		case <-ticker.C:
 			c.limitReaders()
-			c.store.readers.trim()
+			c.store.readers.Trim()
 			c.scrub()
 			c.rest()
 			c.trim(false)
@@ -373,7 +374,7 @@ const frameHeaderBytes = 24
 
 // truncate empties the log if the readers let it.
 func (c *checkpointer) truncate() error {
-	readers := &c.store.readers
+	pool := c.store.readers
 	if c.pinned() {
 		return nil
 	}
@@ -382,8 +383,8 @@ func (c *checkpointer) truncate() error {
 			return err
 		}
 	}
-	drained := readers.pause()
-	defer readers.resume()
+	drained := pool.Pause()
+	defer pool.Resume()
 	select {
 	case <-drained:
 	case <-time.After(drainTimeMax):
@@ -397,8 +398,8 @@ func (c *checkpointer) truncate() error {
 		return nil
 	}
 	defer c.unlock()
-	readers.stir()
-	defer readers.settle()
+	pool.Stir()
+	defer pool.Settle()
 	err := c.conn.EmptyWAL()
 	switch {
 	case err == nil:
@@ -420,16 +421,16 @@ func (c *checkpointer) limitReaders() {
 	now := time.Now()
 	limit := config.SnapshotAgeMax
 	if c.size.Load() > config.LogBytesMax {
-		if oldest := c.store.readers.oldest(); !oldest.IsZero() {
+		if oldest := c.store.readers.Oldest(); !oldest.IsZero() {
 			limit = min(limit, now.Sub(oldest)/readersEndedStep)
 		}
 	}
 	streams := c.size.Load() > streamLogFactor*config.LogBytesMax
-	n := c.store.readers.endWhere(errSnapshotTooOld, func(l *lease) bool {
-		if l.stream {
+	n := c.store.readers.EndWhere(readers.ErrSnapshotTooOld, func(l *readers.Lease) bool {
+		if l.Stream {
 			return streams
 		}
-		return now.Sub(l.began) > limit
+		return now.Sub(l.Began()) > limit
 	})
 	if n > 0 {
 		c.store.log.Warn("ended readers with old snapshots", "readers", n, "log bytes", c.size.Load())

@@ -12,6 +12,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/readers"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -222,5 +223,5 @@ func (s *Store) Diverged(index raftlog.Index) {
 	}
 	s.digests.mu.Unlock()
 	_ = s.fatal(fmt.Errorf("%w in table %s at entry %d", raftlog.ErrDiverged, table, index))
-	s.readers.endWhere(errDamagedReader, func(*lease) bool { return true })
+	s.readers.EndWhere(errDamagedReader, func(*readers.Lease) bool { return true })
 }

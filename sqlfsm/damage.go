@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/readers"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -26,7 +27,7 @@ var errDamagedReader = pgerr.New(pgerr.CannotConnectNow, "the database of this n
 // damaged is told of a page that does not fit its checksum, by whoever reads it.
 func (s *Store) damaged(page uint32) {
 	_ = s.fatal(fmt.Errorf("%w: page %d of %s does not fit its checksum", raftlog.ErrDamaged, page, s.path))
-	s.readers.endWhere(errDamagedReader, func(*lease) bool { return true })
+	s.readers.EndWhere(errDamagedReader, func(*readers.Lease) bool { return true })
 }
 
 // asDamage makes what SQLite says of a damaged file, as it opens it, an ErrDamaged. What

@@ -4,7 +4,7 @@
 //
 // A Store owns the file's connections: one writer, used by the goroutine
 // on which raft applies (FSM) and, between its groups, to give space back (reclaim.go); a pool of readers, each lease with a pinned
-// snapshot (Reader); private writable copies for rehearsals (Workspace);
+// snapshot (Reader, package readers); private writable copies for rehearsals (Workspace);
 // one connection that checkpoints. An FSM turns committed raft entries into
 // SQLite transactions and Results.
 //

@@ -97,7 +97,7 @@ func (f *FSM) apply(logs []*raft.Log, results []any) error {
 // commit is the part of apply that holds the write token.
 func (f *FSM) commit(logs []*raft.Log, results []any) error {
 	s := f.store
-	s.readers.stir()
+	s.readers.Stir()
 	if err := survive(func() error { return f.applier.group(logs, results) }); err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"polyreme/sqlfsm/readers"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -27,7 +28,7 @@ func (s *Store) OpenImage() (raft.SnapshotMeta, int64, io.ReadCloser, error) {
 type image struct {
 	store  *Store
 	conn   *sqlite.Conn
-	lease  lease
+	lease  readers.Lease
 	leased bool
 	bytes  int64
 	pages  *sqlite.Stmt
@@ -36,9 +37,9 @@ type image struct {
 
 func (i *image) open() (raft.SnapshotMeta, error) {
 	var meta raft.SnapshotMeta
-	pool := &i.store.readers
-	i.lease.stream = true
-	if _, err := pool.admit(context.Background(), &i.lease, false); err != nil {
+	pool := i.store.readers
+	i.lease.Stream = true
+	if err := pool.Admit(context.Background(), &i.lease); err != nil {
 		return meta, err
 	}
 	i.leased = true
@@ -47,7 +48,7 @@ func (i *image) open() (raft.SnapshotMeta, error) {
 		return meta, err
 	}
 	i.conn = conn
-	pool.started(&i.lease, conn.Interrupt)
+	pool.Started(&i.lease, conn.Interrupt)
 	if err := conn.BeginRead(); err != nil {
 		return meta, err
 	}
@@ -68,7 +69,7 @@ func (i *image) Read(p []byte) (int, error) {
 	if len(i.rest) == 0 {
 		row, err := i.pages.Step()
 		if err != nil {
-			return 0, i.lease.err(err)
+			return 0, i.lease.Err(err)
 		}
 		if !row {
 			return 0, io.EOF
@@ -92,7 +93,7 @@ func (i *image) Close() error {
 	}
 	if i.leased {
 		i.leased = false
-		i.store.readers.finished(&i.lease)
+		i.store.readers.Finished(&i.lease)
 	}
 	if i.conn != nil {
 		err = errors.Join(err, i.conn.Close())

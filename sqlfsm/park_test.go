@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"polyreme/sqlfsm/readers"
 )
 
 func (m *machine) reader(t *testing.T) *Reader {
@@ -42,8 +44,9 @@ func TestParkedReadersKeepTheirStates(t *testing.T) {
 		case action < 48:
 			r := m.reader(t)
 			all = append(all, parked{r, rowsOf(t, r.Conn, state)})
+			snapshot, _ := r.Conn.Snapshot()
+			locks[snapshot.Lock] = true
 			r.Park()
-			locks[r.parked.Lock] = true
 		case len(all) == 0:
 		case action < 66 && step < 5000: // Later the readers stay, and the wal-index gets a second block.
 			all[i].Release()
@@ -59,9 +62,9 @@ func TestParkedReadersKeepTheirStates(t *testing.T) {
 			r.Park()
 		}
 	}
-	m.readers.mu.Lock()
-	defer m.readers.mu.Unlock()
-	if connections := len(m.readers.idle.items) + len(m.readers.anchors); len(locks) != 5 || len(all) < 300 || connections > idleSchemasMax+6 {
+	const idleSchemasMax = 32 // as in package readers
+	pool := m.readers.Stats()
+	if connections := pool.Idle + pool.Anchors; len(locks) != 5 || len(all) < 300 || connections > idleSchemasMax+6 {
 		t.Errorf("%d readers with the locks %v have %d connections", len(all), locks, connections)
 	}
 }
@@ -82,11 +85,11 @@ func TestEndedParkedReaderHoldsNothing(t *testing.T) {
 	if copiesAll() {
 		t.Error("a checkpoint has passed a parked reader")
 	}
-	m.readers.endWhere(errSnapshotTooOld, func(*lease) bool { return true })
+	m.readers.EndWhere(readers.ErrSnapshotTooOld, func(*readers.Lease) bool { return true })
 	if !copiesAll() {
 		t.Error("an ended reader holds up the checkpoint")
 	}
-	if err := r.Resume(t.Context()); !errors.Is(err, errSnapshotTooOld) {
+	if err := r.Resume(t.Context()); !errors.Is(err, readers.ErrSnapshotTooOld) {
 		t.Errorf("Resume: %v", err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/readers"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -406,7 +407,7 @@ func TestFavouredReaders(t *testing.T) {
 	m.must(entry("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 400) INSERT INTO t1 SELECT i, zeroblob(3000) FROM n"))
 	for range 2 { // those that are closed leave their places to others
 		var all []*Reader
-		for range 2 * favouredMax {
+		for range 8 { // Half of them are favoured.
 			r, err := m.Reader(t.Context())
 			if err != nil {
 				t.Fatal(err)
@@ -431,13 +432,15 @@ func TestFavouredReaders(t *testing.T) {
 		if read > 4 {
 			t.Errorf("%d pages are read again", read)
 		}
-		m.readers.retire(errReplaced)
+		m.readers.Retire(readers.ErrReplaced)
 	}
 }
 
 // The lease of a worker does not wait, but it may open a connection.
 func TestLeaseAtOnceOpensConnections(t *testing.T) {
 	m := newMachine(t)
+	atOnce, cancel := context.WithCancel(t.Context())
+	cancel()
 	for i := range 20 {
 		r, err := m.Lease(atOnce)
 		if err != nil {

@@ -182,7 +182,7 @@ func (r *reclaimer) next() (due bool, again time.Duration) {
 func (r *reclaimer) step(work func(*sqlite.Conn) error) (time.Duration, error) {
 	s, began := r.store, time.Now()
 	conn, before := s.fsm.applier.writer.conn, r.committed()
-	s.readers.stir()
+	s.readers.Stir()
 	var space sqlite.Space
 	err := survive(func() (err error) {
 		space, err = commitStep(conn, work)

@@ -82,7 +82,7 @@ func (f *FSM) Adopt(s *Shared, index raftlog.Index, term raftlog.Term) error {
 	if err != nil || own < 0 || own >= s.Generation {
 		return err
 	}
-	f.store.readers.stir()
+	f.store.readers.Stir()
 	if err := conn.BeginImmediate(); err != nil {
 		return err
 	}

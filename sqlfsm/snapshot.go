@@ -11,6 +11,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/raftlog/atrest"
+	"polyreme/sqlfsm/readers"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -40,14 +41,7 @@ func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	if f.applier == nil {
 		return nil, ErrClosed
 	}
-	return &fsmSnapshot{f.store, f.applier.applied.index, f.store.readers.fileGeneration()}, nil
-}
-
-// fileGeneration counts the files that the store has had.
-func (p *pool) fileGeneration() uint64 {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.generation
+	return &fsmSnapshot{f.store, f.applier.applied.index, f.store.readers.FileGeneration()}, nil
 }
 
 // errFileReplaced tells raft that a snapshot was overtaken by an install.
@@ -60,13 +54,13 @@ func (n *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
 	if !ok {
 		return fmt.Errorf("persist snapshot: sink %T cannot record a live snapshot", sink)
 	}
-	if n.store.readers.fileGeneration() != n.generation {
+	if n.store.readers.FileGeneration() != n.generation {
 		return errFileReplaced
 	}
 	if err := n.store.checkpoint.harden(); err != nil {
 		return fmt.Errorf("persist snapshot: %w", err)
 	}
-	if n.store.readers.fileGeneration() != n.generation {
+	if n.store.readers.FileGeneration() != n.generation {
 		return errFileReplaced
 	}
 	live.Live(uint64(n.applied))
@@ -89,7 +83,7 @@ func (f *FSM) Restore(source io.ReadCloser) error {
 		return nil
 	case installation:
 		if err := f.install(from); err != nil {
-			f.store.readers.close() // the file may be neither the old nor the new state
+			f.store.readers.Close() // the file may be neither the old nor the new state
 			return f.store.fatal(fmt.Errorf("install snapshot: %w", err))
 		}
 		return nil
@@ -103,9 +97,10 @@ func (f *FSM) install(from installation) error {
 	if err := s.Fault(); err != nil {
 		return err
 	}
-	s.readers.pause()
-	defer s.readers.resume()
-	s.readers.retire(errReplaced)
+	s.readers.Pause()
+	defer s.readers.Resume()
+	s.readers.Retire(readers.ErrReplaced)
+	s.closeViews()
 	c := &s.checkpoint
 	if err := c.do(func() error { err := c.conn.Close(); c.conn = nil; return err }); err != nil {
 		return err

@@ -21,16 +21,13 @@ type Stats struct {
 
 // Stats returns the store's numbers.
 func (s *Store) Stats() Stats {
-	p := &s.readers
-	p.mu.Lock()
-	leases, idle := len(p.leases), len(p.idle.items)+len(p.views.items)
-	p.mu.Unlock()
+	pool := s.readers.Stats()
 	return Stats{
 		LogBytes: s.checkpoint.size.Load(), CopiedBytes: s.checkpoint.done.Load(),
-		Leases: leases, Idle: idle,
+		Leases: pool.Leases, Idle: pool.Idle,
 		Groups: s.groups.Load(), Proposals: s.proposals.Load(),
 		Checkpoints: s.checkpoint.passives.Load(), Truncations: s.checkpoint.truncations.Load(),
-		Scrubbed: s.checkpoint.scrubbed.Load(), Work: s.turns.paced.Load(),
+		Scrubbed: s.checkpoint.scrubbed.Load(), Work: pool.Work,
 		FreeBytes: int64(s.reclaimer.committed().Free) * sqlite.PageSize, Steps: s.reclaimSteps.Load(), Grafts: s.grafts.Load(),
 	}
 }

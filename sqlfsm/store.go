@@ -14,6 +14,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm/advisory"
+	"polyreme/sqlfsm/readers"
 	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/sqlfsm/stream"
@@ -85,7 +86,7 @@ type Config struct {
 	// DiskIsShort tells whether to give back all space that the file can spare, and at once.
 	DiskIsShort func() bool
 
-	Readers          int // how many clients may read at the same time (leasesPerClient)
+	Readers          int // how many clients may read at the same time
 	WriterCacheKiB   int
 	WriterStatements int // that stay prepared; negative for none
 	ReaderCacheKiB   int
@@ -172,9 +173,8 @@ type Store struct {
 	path   string
 
 	fsm        FSM
-	readers    pool
-	turns      *turns
-	hired      atomic.Uint64 // how many leases were for workers
+	readers    *readers.Pool
+	views      idleViews
 	checkpoint checkpointer
 	reclaimer  reclaimer
 	progress   Progress
@@ -208,16 +208,16 @@ type fileState struct {
 }
 
 // ErrClosed is returned by the methods of a closed Store.
-var ErrClosed = errors.New("database is closed")
+var ErrClosed = readers.ErrClosed
 
 // Open opens the database file of a data directory, which it creates with the
 // tables of its own if there is none.
 func Open(config Config) (*Store, error) {
 	config.setDefaults()
-	s := &Store{config: config, log: config.Logger, path: filepath.Join(config.Dir, FileName), turns: newTurns()}
+	s := &Store{config: config, log: config.Logger, path: filepath.Join(config.Dir, FileName)}
 	s.fsm.store, s.vocabulary.store = s, s
 	s.reclaimer.store, s.reclaimer.wake = s, make(chan struct{}, 1)
-	s.readers.init(s)
+	s.readers = s.newPool()
 	if err := s.load(); err != nil {
 		if fault := s.Fault(); fault != nil { // a damaged page
 			err = fault
@@ -273,7 +273,7 @@ func (s *Store) publish(a *applier) {
 
 // showState tells readers that the writer has committed.
 func (s *Store) showState(a *applier) {
-	s.readers.settle()
+	s.readers.Settle()
 	if state, ok := a.writer.conn.State(); ok {
 		s.newest.Store(&version{state, a.applied.index, a.versions.schema()})
 	}
@@ -330,7 +330,8 @@ func (s *Store) Close() error {
 	}
 	s.progress.Close()
 	err := s.checkpoint.close()
-	s.readers.close()
+	s.readers.Close()
+	s.closeViews()
 	err = errors.Join(err, s.fsm.close(), s.vocabulary.close())
 	s.sums.Load().Retire()
 	return err
@@ -356,18 +357,8 @@ func (s *Store) SchemaVersion() raftlog.SchemaVersion {
 
 // connection is a connection of the file with the state of its functions.
 type connection struct {
-	cache    *growing // of a reader
-	favoured bool     // a reader with a large cache (roomy.go)
-	calm     uint64   // in which it was used last (kept.go)
-	conn     *sqlite.Conn
-	env      *builtin.Env
-	turn     *turn // nil: its statements do not wait for others
-}
-
-// takeTurns has long statements of the connection wait for others.
-func (own *connection) takeTurns(q *turns) {
-	own.turn = q.newTurn()
-	own.conn.SetPacer(own.turn)
+	conn *sqlite.Conn
+	env  *builtin.Env
 }
 
 // connect opens a connection with the functions of the dialect.

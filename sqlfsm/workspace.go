@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/readers"
 	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
 )
@@ -30,7 +32,7 @@ type Workspace struct {
 	Schema raftlog.SchemaVersion // the schema's version in it
 
 	store *Store
-	lease lease
+	lease readers.Lease
 	view  *view
 }
 
@@ -40,12 +42,13 @@ type view struct {
 	pin      *sqlite.Conn // tells the overlay which file; reads nothing, so that the state is the newest
 	overlay  *sqlite.Overlay
 	executor executor
+	endTurn  func()
 }
 
 // Workspace opens a view of the state as it is now.
 func (s *Store) Workspace(ctx context.Context, config WorkspaceConfig) (*Workspace, error) {
 	w := &Workspace{store: s}
-	if _, err := s.readers.admit(ctx, &w.lease, false); err != nil {
+	if err := s.readers.Admit(ctx, &w.lease); err != nil {
 		return nil, err
 	}
 	if err := w.open(config); err != nil {
@@ -56,7 +59,7 @@ func (s *Store) Workspace(ctx context.Context, config WorkspaceConfig) (*Workspa
 
 func (w *Workspace) open(config WorkspaceConfig) (err error) {
 	s := w.store
-	w.view = s.readers.takeView()
+	w.view = s.views.take()
 	begun := w.view == nil
 	if begun {
 		if w.view, err = s.openView(); err != nil {
@@ -73,7 +76,7 @@ func (w *Workspace) open(config WorkspaceConfig) (err error) {
 	}
 	w.view.overlay.OverflowTo(config.Space, config.PagesBytes)
 	w.Conn, w.Env = w.view.conn, w.view.env
-	s.readers.started(&w.lease, w.Conn.Interrupt)
+	s.readers.Started(&w.lease, w.Conn.Interrupt)
 	if err := s.config.Settings(w.Env, nil); err != nil {
 		return err
 	}
@@ -101,25 +104,35 @@ func (s *Store) openView() (*view, error) {
 		return nil, errors.Join(err, pin.Close())
 	}
 	v := &view{connection: *own, pin: pin, overlay: overlay}
-	v.takeTurns(s.turns)
+	v.endTurn = s.readers.TakeTurns(conn)
 	v.executor.attach(conn, v.env)
 	v.executor.settings, v.executor.unlinks = s.config.Settings, true
 	return v, nil
 }
 
-// takeView returns an idle view, or nil.
-func (p *pool) takeView() *view {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	v, _ := p.views.take(func(*view) bool { return true })
+// idleViews keeps a few views for the next workspaces.
+type idleViews struct {
+	mu   sync.Mutex // guards list
+	list []*view
+}
+
+const idleViewsMax = 8
+
+// take returns nil if there is none.
+func (i *idleViews) take() (v *view) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	if last := len(i.list) - 1; last >= 0 {
+		v, i.list = i.list[last], i.list[:last]
+	}
 	return v
 }
 
 // giveBackView ends a workspace's lease and keeps its view for the next.
-func (p *pool) giveBackView(v *view, l *lease) error {
-	if v.turn.end(); v.overlay.Grown() {
-		p.finished(l)
-		p.store.closeView(v)
+func (s *Store) giveBackView(v *view, l *readers.Lease) error {
+	if v.endTurn(); v.overlay.Grown() {
+		s.readers.Finished(l)
+		s.closeView(v)
 		return nil
 	}
 	v.overlay.OverflowTo(nil, 0)
@@ -127,17 +140,22 @@ func (p *pool) giveBackView(v *view, l *lease) error {
 	v.overlay.Pin(v.pin)
 	v.conn.SpillTo(nil)
 	v.env.Catalog, v.env.Session = nil, nil
-	keep := p.finished(l) && err == nil
-	v.conn.ClearInterrupt()
-	p.mu.Lock()
-	if keep = keep && !p.closed && l.generation == p.generation; keep {
-		p.views.put(v)
-	}
-	p.mu.Unlock()
-	if !keep {
-		p.store.closeView(v)
+	s.views.mu.Lock()
+	defer s.views.mu.Unlock()
+	current := s.readers.Finished(l)
+	if v.conn.ClearInterrupt(); current && err == nil && len(s.views.list) < idleViewsMax {
+		s.views.list = append(s.views.list, v)
+	} else {
+		s.closeView(v)
 	}
 	return err
+}
+
+// closeViews closes the idle ones. That has to follow when the readers of a file have been retired.
+func (s *Store) closeViews() {
+	for v := s.views.take(); v != nil; v = s.views.take() {
+		s.closeView(v)
+	}
 }
 
 func (s *Store) closeView(v *view) {
@@ -159,19 +177,18 @@ func (w *Workspace) Run(op *raftlog.Operation) (result raftlog.StatementResult, 
 
 // Err returns err, or what the client is to be told instead when the workspace
 // was ended from outside.
-func (w *Workspace) Err(err error) error { return w.lease.err(err) }
+func (w *Workspace) Err(err error) error { return w.lease.Err(err) }
 
 // Close drops everything. Statements must have been released. It is idempotent.
 func (w *Workspace) Close() error {
 	if w.store == nil {
 		return nil
 	}
-	readers := &w.store.readers
-	v := w.view
+	s, v := w.store, w.view
 	w.store, w.Conn, w.view = nil, nil, nil
 	if v == nil {
-		readers.finished(&w.lease)
+		s.readers.Finished(&w.lease)
 		return nil
 	}
-	return readers.giveBackView(v, &w.lease)
+	return s.giveBackView(v, &w.lease)
 }

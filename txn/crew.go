@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/settings"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/readers"
 	"polyreme/sqlfsm/replay"
 	"polyreme/sqlfsm/spill"
 	"polyreme/txn/plans"
@@ -24,7 +25,7 @@ type crew struct {
 	alone      bool
 	catalog    *catalog.Catalog
 	settings   *settings.State
-	processors *sqlfsm.Processors
+	processors *readers.Processors
 }
 
 func (c *Client) newCrew(p *plans.Plan, source resultset.Source) *crew {

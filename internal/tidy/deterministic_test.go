@@ -25,10 +25,10 @@ var applying = []string{"sqlfsm", "sqlfsm/treewriter", "sqlfsm/violation", "sqlf
 // look after files and connections.
 var exempt = map[string]string{
 	"raftlog/store.go": "the log's own housekeeping", "raftlog/repair.go": "segment meta data",
-	"sqlfsm/pool.go": "age of leases", "sqlfsm/checkpoint.go": "age and size of the write-ahead log",
-	"sqlfsm/store.go": "configuration", "sqlfsm/turns.go": "turns of connections that do not apply",
+	"sqlfsm/readers/pool.go": "age of leases", "sqlfsm/checkpoint.go": "age and size of the write-ahead log",
+	"sqlfsm/store.go": "configuration", "sqlfsm/readers/turns.go": "turns of connections that do not apply",
 	"sqlfsm/reclaim.go": "pauses between steps that change no rows", "raftlog/durable/large.go": "pauses while files are shortened or removed",
-	"pgsql/exec/counters.go": "times for EXPLAIN ANALYZE", "sqlfsm/workers.go": "how many workers a query has",
+	"pgsql/exec/counters.go": "times for EXPLAIN ANALYZE", "sqlfsm/readers/workers.go": "how many workers a query has",
 	"raftlog/atrest/key.go": "keys and nonces, which change no plain byte",
 }
 

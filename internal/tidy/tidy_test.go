@@ -35,7 +35,7 @@ var order = strings.Fields(`
 	pgsql/catalog pgsql/exec/expr pgsql/exec/rowstore pgsql/exec pgsql/descriptor
 
 	logical/changes logical/plugins logical/publisher
-	sqlfsm/treewriter sqlfsm/violation sqlfsm/advisory sqlfsm/xacts sqlfsm/stream sqlfsm/legacy sqlfsm sqlfsm/databases locks archive/store archive
+	sqlfsm/treewriter sqlfsm/violation sqlfsm/advisory sqlfsm/xacts sqlfsm/stream sqlfsm/legacy sqlfsm/readers sqlfsm sqlfsm/databases locks archive/store archive
 
 	pgsql/planner/distribution pgsql/tree pgsql/analyze/typeconv pgsql/analyze/lookup
 	pgsql/deparse pgsql/analyze pgsql/ddl pgsql/ddl/admin

@@ -1,4 +1,4 @@
-package sqlfsm
+package readers
 
 import (
 	"context"
@@ -11,27 +11,26 @@ import (
 // calm numbers the times in which the file does not change.
 type calm struct {
 	now  atomic.Uint64 // 0 while it may
-	last uint64        // guarded by pool.mu
+	last uint64        // guarded by Pool.mu
 }
 
-// Newest is Lease for one statement, which begins at once.
-func (s *Store) Newest(ctx context.Context) (*Reader, error) {
-	r, err := s.borrow(ctx)
-	if err != nil {
-		return nil, err
+// LendNewest is Lend for one statement, which begins at once.
+func (p *Pool) LendNewest(ctx context.Context, r *Reader) (err error) {
+	if err := p.borrow(ctx, r); err != nil {
+		return err
 	}
-	own, now := r.own, s.readers.calm.now.Load()
+	own, now := r.own, p.calm.now.Load()
 	switch r.lease.keeps = now != 0 && now == own.calm; {
 	case !r.lease.keeps:
 		own.calm, err = now, own.conn.Rollback()
 	case !own.conn.InTransaction():
 		err = own.conn.BeginRead()
 	}
-	return r.unless(err)
+	return r.releaseFor(err)
 }
 
-// stir ends a calm, and the transactions of idle connections.
-func (p *pool) stir() {
+// Stir ends a calm, and the transactions of idle connections.
+func (p *Pool) Stir() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.calm.now.Store(0)
@@ -40,8 +39,8 @@ func (p *pool) stir() {
 	}
 }
 
-// settle begins a calm.
-func (p *pool) settle() {
+// Settle begins a calm.
+func (p *Pool) Settle() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.calm.last++

@@ -1,4 +1,4 @@
-package sqlfsm
+package readers
 
 // idleStack keeps what is not in use for whoever needs it next. The last that came
 // back is the first to be taken, so what is in excess stays at the bottom, where trim
@@ -8,7 +8,7 @@ type idleStack[T any] struct {
 	unused int // at the bottom, not taken since the last trim
 }
 
-// idleMin is how many idle connections of each kind are kept however long nobody
+// idleMin is how many idle connections are kept however long nobody
 // needs them.
 const idleMin = 8
 
@@ -48,53 +48,18 @@ func (s *idleStack[T]) drain() []T {
 	return all
 }
 
-// resting is what the checkpointer knows of an idle node.
-type resting struct {
-	used  uint64 // groups applied and connections leased when it looked last
-	given bool   // the caches are empty since nothing happens
-}
-
-// restMax is how often an idle node applies or reads at most between two looks: replicas are
-// compared all the time.
-const restMax = 10
-
-// rest empties the page caches of a node that has had nothing to do since the last look, once.
-// What is needed again is in the system's cache.
-func (c *checkpointer) rest() {
-	r, readers := &c.resting, &c.store.readers
-	used := c.store.groups.Load() + readers.leased()
-	idle := used-r.used <= restMax
-	r.used = used
-	if !idle || r.given || c.conn == nil {
-		r.given = r.given && idle
-		return
-	}
-	select {
-	case c.token <- struct{}{}:
-	default: // a group is being applied
-		return
-	}
-	c.store.fsm.applier.writer.conn.ReleaseMemory()
-	c.unlock()
-	readers.releaseMemory()
-	r.given = true
-}
-
-// leased counts the leases that have begun.
-func (p *pool) leased() uint64 {
+// Leased counts the leases that have begun.
+func (p *Pool) Leased() uint64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.begun
 }
 
-// releaseMemory empties the page caches of idle connections.
-func (p *pool) releaseMemory() {
+// ReleaseMemory empties the page caches of idle connections.
+func (p *Pool) ReleaseMemory() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, own := range p.idle.items {
 		own.conn.ReleaseMemory()
-	}
-	for _, v := range p.views.items {
-		v.conn.ReleaseMemory()
 	}
 }

@@ -1,4 +1,4 @@
-package sqlfsm
+package readers
 
 import (
 	"context"
@@ -12,7 +12,7 @@ import (
 // some connection holds its read lock, and a WAL has just five of these. So the first reader that is parked with a lock leaves its connection behind to
 // hold that lock, and the later ones give theirs back to the pool.
 
-// anchor is a connection that holds a read lock for parked readers. pool.mu guards its fields.
+// anchor is a connection that holds a read lock for parked readers. Pool.mu guards its fields.
 type anchor struct {
 	readLock
 	own   *connection
@@ -34,7 +34,7 @@ func (r *Reader) Park() {
 	if !pinned {
 		return
 	}
-	p, own := &r.lease.store.readers, r.own
+	p, own := r.lease.pool, r.own
 	r.parked, r.own, r.Conn, r.Env = &snapshot, nil, nil, nil
 	own.endUse()
 	spare, moored := p.moor(&r.lease, own, snapshot.Lock)
@@ -42,13 +42,13 @@ func (r *Reader) Park() {
 		p.shelve(spare, r.lease.generation, false)
 	}
 	if !moored {
-		p.finished(&r.lease)
+		p.Finished(&r.lease)
 	}
 	<-p.slots
 }
 
 // moor gives a lease the anchor of a lock that its connection holds, unless the lease has been ended. It returns the connection that is not needed for that, if any.
-func (p *pool) moor(l *lease, own *connection, number int) (spare *connection, moored bool) {
+func (p *Pool) moor(l *Lease, own *connection, number int) (spare *connection, moored bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if l.end = nil; l.cause != nil {
@@ -71,7 +71,7 @@ func (r *Reader) Resume(ctx context.Context) error {
 	if r.parked == nil {
 		return nil
 	}
-	p := &r.lease.store.readers
+	p := r.lease.pool
 	if err := takeToken(ctx, p.slots); err != nil {
 		return err
 	}
@@ -81,13 +81,13 @@ func (r *Reader) Resume(ctx context.Context) error {
 		return r.Err(err)
 	}
 	r.parked, r.own, r.Conn, r.Env = nil, own, own.conn, own.env
-	p.started(&r.lease, own.conn.Interrupt)
+	p.Started(&r.lease, own.conn.Interrupt)
 	p.unmoor(&r.lease)
 	return nil
 }
 
 // rejoin returns a connection on the snapshot of a parked lease.
-func (p *pool) rejoin(ctx context.Context, l *lease, snapshot sqlite.Snapshot) (_ *connection, err error) {
+func (p *Pool) rejoin(ctx context.Context, l *Lease, snapshot sqlite.Snapshot) (_ *connection, err error) {
 	p.mu.Lock()
 	if err := p.endedLocked(l); err != nil {
 		p.mu.Unlock()
@@ -117,7 +117,7 @@ func (p *pool) rejoin(ctx context.Context, l *lease, snapshot sqlite.Snapshot) (
 }
 
 // takeForLocked returns the idle connection that loses least by joining a snapshot. It returns nil rather than empty a favoured cache, or take a schema back.
-func (p *pool) takeForLocked(s sqlite.Snapshot) *connection {
+func (p *Pool) takeForLocked(s sqlite.Snapshot) *connection {
 	own, ok := p.idle.take(func(c *connection) bool { return c.conn.LastSaw(s) })
 	if !ok {
 		own, ok = p.idle.take(func(c *connection) bool { return !c.favoured && c.conn.SchemaLead(s) == 0 })
@@ -134,13 +134,13 @@ func (p *pool) takeForLocked(s sqlite.Snapshot) *connection {
 const idleSchemasMax = 32
 
 // finishParked ends the lease of a parked reader. It is idempotent.
-func (p *pool) finishParked(l *lease) {
+func (p *Pool) finishParked(l *Lease) {
 	p.unmoor(l)
-	p.finished(l)
+	p.Finished(l)
 }
 
 // unmoor takes the anchor from a lease, if it has one.
-func (p *pool) unmoor(l *lease) {
+func (p *Pool) unmoor(l *Lease) {
 	p.mu.Lock()
 	anchor := l.anchor
 	l.anchor = nil
@@ -151,7 +151,7 @@ func (p *pool) unmoor(l *lease) {
 }
 
 // dropAnchor ends one use of an anchor. The last one releases its lock.
-func (p *pool) dropAnchor(a *anchor) {
+func (p *Pool) dropAnchor(a *anchor) {
 	p.mu.Lock()
 	a.users--
 	last := a.users == 0

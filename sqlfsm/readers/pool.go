@@ -1,20 +1,49 @@
-package sqlfsm
+package readers
 
 import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
 
-// pool hands out read connections. Leases without a connection of the pool
-// (workspaces) are registered in it too, so that they can be ended.
-type pool struct {
-	store    *Store
+// Config is what a Pool needs of the file's owner.
+type Config struct {
+	// Clients is how many may read at the same time.
+	Clients int
+	// CacheKiB is the usual page cache of a connection.
+	CacheKiB int
+	Open     func(sqlite.Config) (*sqlite.Conn, *builtin.Env, error)
+	Close    func(*sqlite.Conn)
+	// Refusal returns why no lease may begin, or nil.
+	Refusal func() error
+	// Commits counts those of the writer.
+	Commits func() uint64
+}
+
+// ErrClosed is returned by a closed Pool.
+var ErrClosed = errors.New("database is closed")
+
+// connection is one of the pool's, with the state of its functions.
+type connection struct {
+	conn     *sqlite.Conn
+	env      *builtin.Env
+	turn     *turn
+	cache    *growing
+	favoured bool   // it has a large cache (roomy.go)
+	calm     uint64 // in which it was used last (kept.go)
+}
+
+// Pool hands out read connections. Its methods may be called from any goroutine.
+type Pool struct {
+	config   Config
+	turns    *turns
+	hired    atomic.Uint64 // how many leases were for workers
 	slots    chan struct{} // one for each lease of a read connection
 	opening  chan struct{} // holds a token while a read connection is being opened
 	calm     calm
@@ -22,8 +51,7 @@ type pool struct {
 
 	mu         sync.Mutex // guards what follows
 	idle       idleStack[*connection]
-	views      idleStack[*view]
-	leases     map[*lease]struct{}
+	leases     map[*Lease]struct{}
 	anchors    map[readLock]*anchor
 	begun      uint64        // leases so far
 	generation uint64        // of the file: connections of an older one are closed
@@ -32,16 +60,38 @@ type pool struct {
 	closed     bool
 }
 
-func (p *pool) init(s *Store) {
-	p.store = s
-	p.slots = make(chan struct{}, leasesPerClient*s.config.Readers)
-	p.opening = make(chan struct{}, 1)
-	p.leases = make(map[*lease]struct{})
-	p.anchors = make(map[readLock]*anchor)
+// New returns a pool without connections.
+func New(config Config) *Pool {
+	return &Pool{
+		config: config, turns: newTurns(), slots: make(chan struct{}, leasesPerClient*config.Clients), opening: make(chan struct{}, 1),
+		leases: map[*Lease]struct{}{}, anchors: map[readLock]*anchor{},
+	}
+}
+
+// Stats are the numbers of a pool.
+type Stats struct {
+	Leases, Idle int
+	// Anchors are the connections that hold the snapshots of parked readers.
+	Anchors int
+	// Work counts one for 1,000 steps of SQLite, or for about a millisecond in functions.
+	Work uint64
+}
+
+// Stats returns the present ones.
+func (p *Pool) Stats() Stats {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return Stats{len(p.leases), len(p.idle.items), len(p.anchors), p.turns.paced.Load()}
+}
+
+// Admit begins the lease of a connection that is not the pool's. Started and Finished follow.
+func (p *Pool) Admit(ctx context.Context, l *Lease) error {
+	_, err := p.admit(ctx, l, false)
+	return err
 }
 
 // take returns an idle connection or opens one.
-func (p *pool) take(ctx context.Context, l *lease) (*connection, error) {
+func (p *Pool) take(ctx context.Context, l *Lease) (*connection, error) {
 	if err := takeToken(ctx, p.slots); err != nil {
 		return nil, err
 	}
@@ -51,7 +101,7 @@ func (p *pool) take(ctx context.Context, l *lease) (*connection, error) {
 	}
 	if err != nil {
 		<-p.slots
-		p.finished(l)
+		p.Finished(l)
 		return nil, err
 	}
 	return own, nil
@@ -76,7 +126,7 @@ func takeToken(ctx context.Context, tokens chan<- struct{}) error {
 
 // grow opens a connection, unless one has come back by the caller's turn. A connection takes about a megabyte, and opening it takes longer than most
 // statements do. So a burst of clients shares a few, and does not get one each.
-func (p *pool) grow(ctx context.Context, l *lease, takeLocked func() *connection) (*connection, error) {
+func (p *Pool) grow(ctx context.Context, l *Lease, takeLocked func() *connection) (*connection, error) {
 	if err := takeToken(ctx, p.opening); err != nil {
 		return nil, err
 	}
@@ -95,16 +145,16 @@ func (p *pool) grow(ctx context.Context, l *lease, takeLocked func() *connection
 }
 
 // admit begins a lease, with an idle connection if one is wanted and there.
-func (p *pool) admit(ctx context.Context, l *lease, want bool) (*connection, error) {
+func (p *Pool) admit(ctx context.Context, l *Lease, want bool) (*connection, error) {
 	for {
 		p.mu.Lock()
 		if p.closed {
 			p.mu.Unlock()
 			return nil, ErrClosed
 		}
-		if errors.Is(p.store.Fault(), raftlog.ErrDamaged) {
+		if err := p.config.Refusal(); err != nil {
 			p.mu.Unlock()
-			return nil, errDamagedReader
+			return nil, err
 		}
 		if gate := p.gate; gate != nil {
 			p.mu.Unlock()
@@ -115,7 +165,7 @@ func (p *pool) admit(ctx context.Context, l *lease, want bool) (*connection, err
 				return nil, context.Cause(ctx)
 			}
 		}
-		l.store, l.began, l.generation = p.store, time.Now(), p.generation
+		l.pool, l.began, l.generation = p, time.Now(), p.generation
 		l.ended = make(chan struct{})
 		p.leases[l] = struct{}{}
 		p.begun++
@@ -128,8 +178,8 @@ func (p *pool) admit(ctx context.Context, l *lease, want bool) (*connection, err
 	}
 }
 
-// started makes a lease endable. One that was ended already is interrupted now.
-func (p *pool) started(l *lease, end func()) {
+// Started makes a lease endable. One that was ended already is interrupted now.
+func (p *Pool) Started(l *Lease, end func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	l.end = end
@@ -139,15 +189,15 @@ func (p *pool) started(l *lease, end func()) {
 }
 
 // endedLocked returns why a lease is over, or nil. While it lasts, the connections of the pool have its file.
-func (p *pool) endedLocked(l *lease) error {
+func (p *Pool) endedLocked(l *Lease) error {
 	if l.cause == nil && l.generation != p.generation {
-		return errReplaced
+		return ErrReplaced
 	}
 	return l.cause
 }
 
-// finished ends a lease from inside.
-func (p *pool) finished(l *lease) (current bool) {
+// Finished ends a lease from inside, and tells whether its file is still the pool's.
+func (p *Pool) Finished(l *Lease) (current bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	delete(p.leases, l)
@@ -159,12 +209,12 @@ func (p *pool) finished(l *lease) (current bool) {
 }
 
 // giveBack takes a read connection back, and ends its lease.
-func (p *pool) giveBack(own *connection, l *lease) {
+func (p *Pool) giveBack(own *connection, l *Lease) {
 	own.endUse()
 	if !l.keeps {
 		_ = own.conn.Rollback() // A truncation may follow the end of the lease at once. shelve meets an error again.
 	}
-	p.finished(l)
+	p.Finished(l)
 	p.shelve(own, l.generation, l.keeps)
 	<-p.slots
 }
@@ -179,7 +229,7 @@ func (c *connection) endUse() {
 }
 
 // shelve makes a connection idle that no lease can interrupt any more, or closes it. keeps tells that its transaction may stay (kept.go).
-func (p *pool) shelve(own *connection, generation uint64, keeps bool) {
+func (p *Pool) shelve(own *connection, generation uint64, keeps bool) {
 	own.conn.ClearInterrupt()
 	var err error
 	if !keeps {
@@ -199,17 +249,10 @@ func (p *pool) shelve(own *connection, generation uint64, keeps bool) {
 	}
 }
 
-// closeQuietly closes a connection that read only.
-func (s *Store) closeQuietly(conn *sqlite.Conn) {
-	if err := conn.Close(); err != nil {
-		s.log.Warn("read connection did not close cleanly", "error", err)
-	}
-}
-
-// endWhere ends the leases that pick chooses, with cause. Those of parked readers give up their states at once.
-func (p *pool) endWhere(cause error, pick func(l *lease) bool) int {
+// EndWhere ends the leases that pick chooses, with cause. Those of parked readers give up their states at once.
+func (p *Pool) EndWhere(cause error, pick func(l *Lease) bool) int {
 	p.mu.Lock()
-	n, parked := 0, []*lease(nil)
+	n, parked := 0, []*Lease(nil)
 	for l := range p.leases { // in any order: all that are picked end
 		if l.cause != nil || !pick(l) {
 			continue
@@ -230,9 +273,9 @@ func (p *pool) endWhere(cause error, pick func(l *lease) bool) int {
 	return n
 }
 
-// oldest returns when the oldest lease that was not ended began; zero without
+// Oldest returns when the oldest lease that was not ended began; zero without
 // one.
-func (p *pool) oldest() time.Time {
+func (p *Pool) Oldest() time.Time {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var began time.Time
@@ -244,9 +287,9 @@ func (p *pool) oldest() time.Time {
 	return began
 }
 
-// pause lets no new lease begin, until resume, and returns a channel that is
+// Pause lets no new lease begin, until Resume, and returns a channel that is
 // closed when none is left.
-func (p *pool) pause() <-chan struct{} {
+func (p *Pool) Pause() <-chan struct{} {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.gate == nil {
@@ -263,7 +306,8 @@ func (p *pool) pause() <-chan struct{} {
 	return drained
 }
 
-func (p *pool) resume() {
+// Resume ends a pause.
+func (p *Pool) Resume() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.gate != nil {
@@ -272,24 +316,24 @@ func (p *pool) resume() {
 	}
 }
 
-// retire ends all leases and closes all idle connections: the file is going to
+// Retire ends all leases and closes all idle connections: the file is going to
 // be another one. Leases still held go on reading the old file, which lives
 // until they are released.
-func (p *pool) retire(cause error) {
+func (p *Pool) Retire(cause error) {
 	p.mu.Lock()
 	p.generation++
-	idle, views := p.idle.drain(), p.views.drain()
+	idle := p.idle.drain()
 	p.mu.Unlock()
-	p.endWhere(cause, func(*lease) bool { return true })
+	p.EndWhere(cause, func(*Lease) bool { return true })
 	p.opening <- struct{}{} // A connection that is being opened must find the old file whole.
 	<-p.opening
-	p.discard(idle, views)
+	p.discard(idle)
 }
 
-// trim closes the connections that were idle since the last time, and shrinks the caches of the others.
-func (p *pool) trim() {
+// Trim closes the connections that were idle since the last time, and shrinks the caches of the others.
+func (p *Pool) Trim() {
 	p.mu.Lock()
-	idle, views := p.idle.trim(), p.views.trim()
+	idle := p.idle.trim()
 	for _, own := range p.idle.items {
 		own.cache.look()
 	}
@@ -297,23 +341,27 @@ func (p *pool) trim() {
 		a.own.cache.look()
 	}
 	p.mu.Unlock()
-	p.discard(idle, views)
+	p.discard(idle)
 }
 
-func (p *pool) discard(idle []*connection, views []*view) {
+func (p *Pool) discard(idle []*connection) {
 	for _, own := range idle {
 		p.closeReader(own)
 	}
-	for _, v := range views {
-		p.store.closeView(v)
-	}
 }
 
-// close ends all leases and lets no new one begin.
-func (p *pool) close() {
+// Close ends all leases and lets no new one begin.
+func (p *Pool) Close() {
 	p.mu.Lock()
 	p.closed = true
 	p.mu.Unlock()
-	p.retire(pgerr.New(pgerr.AdminShutdown, "terminating connection due to administrator command"))
-	p.resume()
+	p.Retire(pgerr.New(pgerr.AdminShutdown, "terminating connection due to administrator command"))
+	p.Resume()
+}
+
+// FileGeneration counts the files that the store has had.
+func (p *Pool) FileGeneration() uint64 {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.generation
 }

@@ -1,4 +1,4 @@
-package sqlfsm
+package readers
 
 import (
 	"sync/atomic"
@@ -12,7 +12,7 @@ import (
 // A long query that goes through an index would read the same pages from the file again and again: a few at a time
 // get a larger one. Their connections keep it for the next such query, until none has come for a while.
 const (
-	favouredFactor = 4 // times Config.ReaderCacheKiB
+	favouredFactor = 4 // times Config.CacheKiB
 	favouredMax    = 4 // in a database
 
 	roomyKiB   = 64 << 10
@@ -33,35 +33,35 @@ func (q *quota) giveBack() { q.taken.Add(-1) }
 // roomy is over all databases.
 var roomy quota
 
-func (p *pool) openReader() (*connection, error) {
-	s, favoured := p.store, p.favoured.take(favouredMax)
-	config := sqlite.Config{ReadOnly: true, CacheKiB: s.config.ReaderCacheKiB, KeepsCache: favoured}
+func (p *Pool) openReader() (*connection, error) {
+	favoured := p.favoured.take(favouredMax)
+	config := sqlite.Config{ReadOnly: true, CacheKiB: p.config.CacheKiB, KeepsCache: favoured}
 	if favoured {
 		config.CacheKiB *= favouredFactor
 	}
-	own, err := s.connect(config)
+	conn, env, err := p.config.Open(config)
 	if err != nil {
 		if favoured {
 			p.favoured.giveBack()
 		}
 		return nil, err
 	}
-	own.takeTurns(s.turns)
+	own := &connection{conn: conn, env: env, turn: p.turns.newTurn()}
 	own.favoured, own.cache = favoured, &growing{turn: own.turn, conn: own.conn, usualKiB: config.CacheKiB}
 	own.conn.SetPacer(own.cache)
 	return own, nil
 }
 
-func (p *pool) closeReader(own *connection) {
+func (p *Pool) closeReader(own *connection) {
 	if own.favoured {
 		p.favoured.giveBack()
 	}
 	own.cache.shrink()
-	p.store.closeQuietly(own.conn)
+	p.config.Close(own.conn)
 }
 
 // takeIdleLocked returns nil where no reader is idle.
-func (p *pool) takeIdleLocked() *connection {
+func (p *Pool) takeIdleLocked() *connection {
 	own, ok := p.idle.take(func(c *connection) bool { return c.favoured })
 	if !ok {
 		own, _ = p.idle.take(func(*connection) bool { return true })

@@ -1,4 +1,4 @@
-package sqlfsm
+package readers
 
 import (
 	"runtime"
@@ -60,6 +60,13 @@ type turn struct {
 var _ sqlite.Pacer = (*turn)(nil)
 
 func (q *turns) newTurn() *turn { return &turn{turns: q, granted: make(chan struct{}, 1)} }
+
+// TakeTurns has the long statements of a connection that is not the pool's wait for others. end has to follow each use of that connection.
+func (p *Pool) TakeTurns(conn *sqlite.Conn) (end func()) {
+	t := p.turns.newTurn()
+	conn.SetPacer(t)
+	return t.end
+}
 
 // Pace implements sqlite.Pacer.
 func (t *turn) Pace(first bool, interrupted <-chan struct{}) {

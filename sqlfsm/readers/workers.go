@@ -1,4 +1,4 @@
-package sqlfsm
+package readers
 
 import (
 	"context"
@@ -19,20 +19,19 @@ var atOnce = func() context.Context {
 	return ctx
 }()
 
-// Worker is Clone for a worker of a parallel query. It returns nil if no connection can be had at once.
-func (r *Reader) Worker() *Reader {
-	s := r.lease.store
-	if s.Crowded() || !workers.take(int32(runtime.GOMAXPROCS(0))) {
-		return nil
+// Hire is CloneTo for a worker of a parallel query. It returns false if no connection can be had at once.
+func (r *Reader) Hire(worker *Reader) bool {
+	p := r.lease.pool
+	if p.Crowded() || !workers.take(int32(runtime.GOMAXPROCS(0))) {
+		return false
 	}
-	worker, err := r.Clone(atOnce)
-	if err != nil {
+	if r.CloneTo(atOnce, worker) != nil {
 		workers.giveBack()
-		return nil
+		return false
 	}
-	s.hired.Add(1)
+	p.hired.Add(1)
 	worker.own.cache.serve()
-	return worker
+	return true
 }
 
 // quietTime is how long nobody else must have used a database before a query takes the processor that is left to the others.
@@ -40,23 +39,23 @@ const quietTime = 50 * time.Millisecond
 
 // Processors tells a parallel query how many of its workers may be busy. It belongs to the leader's goroutine.
 type Processors struct {
-	store *Store
+	pool  *Pool
 	used  uint64    // groups applied and connections leased, but for workers
 	until time.Time // others count as active
 }
 
 // Processors returns one for a query that begins.
-func (s *Store) Processors() *Processors { return &Processors{store: s, used: s.uses()} }
+func (p *Pool) Processors() *Processors { return &Processors{pool: p, used: p.uses()} }
 
-func (s *Store) uses() uint64 { return s.groups.Load() + s.readers.leased() - s.hired.Load() }
+func (p *Pool) uses() uint64 { return p.config.Commits() + p.Leased() - p.hired.Load() }
 
 // Count returns the processors that no other long statement has. That includes the last one only while the database is quiet.
 func (p *Processors) Count() int {
 	now := time.Now()
-	if used := p.store.uses(); used != p.used {
+	if used := p.pool.uses(); used != p.used {
 		p.used, p.until = used, now.Add(quietTime)
 	}
-	free, others := p.store.turns.free(now)
+	free, others := p.pool.turns.free(now)
 	if !others && now.After(p.until) {
 		free++
 	}

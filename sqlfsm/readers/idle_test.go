@@ -1,4 +1,4 @@
-package sqlfsm
+package readers
 
 import (
 	"slices"
