@@ -60,13 +60,14 @@ func (s *Store) Reader(ctx context.Context) (*Reader, error) {
 	return r, nil
 }
 
-// Read gives look a Reader's connection, which the end of ctx interrupts.
+// Read gives look a Reader's connection, which the end of ctx interrupts. It is for work in the background, such as samples of tables.
 func (s *Store) Read(ctx context.Context, look func(*sqlite.Conn) error) error {
 	r, err := s.Reader(ctx)
 	if err != nil {
 		return err
 	}
 	defer r.Release()
+	r.KeepCacheSmall()
 	var w sqlite.Watcher
 	defer w.Forget()
 	w.Begin(ctx, r.Conn)

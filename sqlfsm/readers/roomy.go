@@ -1,6 +1,7 @@
 package readers
 
 import (
+	"slices"
 	"sync/atomic"
 
 	"polyreme/sqlfsm/sqlite"
@@ -10,7 +11,7 @@ import (
 // readers can serve nearly all of them: those are favoured, with a cache that holds the tables which are in use.
 //
 // A long query that goes through an index would read the same pages from the file again and again: a few at a time
-// get a larger one. Their connections keep it for the next such query, until none has come for a while.
+// get a larger one. Their connections keep it for the next such query, until none has come for a while or that query gets another connection.
 const (
 	favouredFactor = 4 // times Config.CacheKiB
 	favouredMax    = 4 // in a database
@@ -47,7 +48,7 @@ func (p *Pool) openReader() (*connection, error) {
 		return nil, err
 	}
 	own := &connection{conn: conn, env: env, turn: p.turns.newTurn()}
-	own.favoured, own.cache = favoured, &growing{turn: own.turn, conn: own.conn, usualKiB: config.CacheKiB}
+	own.favoured, own.cache = favoured, &growing{pool: p, turn: own.turn, conn: own.conn, usualKiB: config.CacheKiB}
 	own.conn.SetPacer(own.cache)
 	return own, nil
 }
@@ -72,10 +73,12 @@ func (p *Pool) takeIdleLocked() *connection {
 // growing is the sqlite.Pacer of a reader.
 type growing struct {
 	*turn
+	pool     *Pool
 	conn     *sqlite.Conn
 	usualKiB int
 	grown    bool
 	worker   bool
+	small    bool // Reader.KeepCacheSmall
 	needed   bool // a long query has run since the last look
 }
 
@@ -84,17 +87,34 @@ func (g *growing) Pace(first bool, interrupted <-chan struct{}) {
 		return
 	}
 	g.turn.Pace(first, interrupted)
-	if g.needed = g.needed || g.had > 0; g.had >= roomyTurns {
-		g.grow()
+	if g.needed = g.needed || g.had > 0; g.had >= roomyTurns && !g.small && g.grow() {
+		g.pool.shrinkIdle()
 	}
 }
 
-func (g *growing) grow() {
-	if !g.grown && roomy.take(roomyMax) {
-		g.grown = true
-		g.conn.SetCache(roomyKiB)
+// grow tells whether the cache has become a large one just now.
+func (g *growing) grow() bool {
+	if g.grown || !roomy.take(roomyMax) {
+		return false
+	}
+	g.grown = true
+	g.conn.SetCache(roomyKiB)
+	return true
+}
+
+// shrinkIdle takes the large cache from one idle connection, if there is any.
+func (p *Pool) shrinkIdle() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if at := slices.IndexFunc(p.idle.items, func(c *connection) bool { return c.cache.grown }); at >= 0 {
+		own := p.idle.items[at]
+		_ = own.conn.Rollback() // A transaction would pin a page, and with it all blocks of the cache. The next user meets an error again.
+		own.cache.shrink()
 	}
 }
+
+// KeepCacheSmall tells that the reader needs each page once, however long it takes.
+func (r *Reader) KeepCacheSmall() { r.own.cache.small = true }
 
 // serve makes the reader one of the workers, until dismiss. A parallel query is a long one.
 func (g *growing) serve() {
@@ -103,7 +123,7 @@ func (g *growing) serve() {
 }
 
 func (g *growing) dismiss() {
-	if g.worker {
+	if g.small = false; g.worker {
 		g.worker = false
 		workers.giveBack()
 	}
