@@ -43,9 +43,9 @@ func (k *keptSnapshot) outdatedRows(ctx context.Context, p *plans.Plan, rows []l
 	if rows, err = k.changedRows(ctx, rows); err != nil {
 		return nil, err
 	}
-	// Once PostgreSQL waits for the lock of a row, for ON CONFLICT or for a foreign key, it looks for no other.
+	// Once PostgreSQL waits for the lock of a row, for ON CONFLICT or for a foreign key, it looks for no other. Only ON CONFLICT awaits a change without that lock.
 	settled := func(it locks.Item) bool {
-		return it.Key == k.awaitedRow && (p.Rival || it.Mode == locks.ForKeyShare)
+		return it.Key == k.awaitedRow && (p.Action || p.Rival && !k.awaitedChange || it.Mode == locks.ForKeyShare)
 	}
 	if slices.ContainsFunc(rows, settled) {
 		return nil, rowlocks.ErrUpdated()

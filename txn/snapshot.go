@@ -17,8 +17,9 @@ import (
 // outdated rows (obstacles.go), and fails the transaction around a wait for a row that others have changed (this file).
 type keptSnapshot struct {
 	tx *Transaction
-	// awaitedRow is the last row that a write has waited for, either FOR KEY SHARE or while another had only locked it.
-	awaitedRow locks.Key
+	// awaitedRow is the last row that a write has waited for. awaitedChange tells that another was changing that row, and had not only locked it.
+	awaitedRow    locks.Key
+	awaitedChange bool
 }
 
 // lockBehindSnapshot takes the table locks of a statement. The first of a transaction at REPEATABLE READ takes
@@ -89,9 +90,7 @@ func (k *keptSnapshot) request(ctx context.Context, r locks.Request) (g locks.Gr
 			return g, err
 		}
 		unchanged := locks.Request{Items: []locks.Item{{Key: busy.Key, Mode: locks.AwaitChange}}, Wait: locks.Fail, Patience: r.Patience}
-		if busy.Mode == locks.ForKeyShare || t.locks.Acquire(ctx, unchanged).Outcome == locks.Granted {
-			k.awaitedRow = busy.Key
-		}
+		k.awaitedRow, k.awaitedChange = busy.Key, busy.Mode != locks.ForKeyShare && t.locks.Acquire(ctx, unchanged).Outcome != locks.Granted
 		next := slices.Index(left, busy) + 1
 		r.Items, r.Wait, left = left[:next], locks.Block, left[next:]
 		got, err = t.request(ctx, r)

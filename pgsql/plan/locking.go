@@ -13,6 +13,8 @@ type Locking struct {
 	Locks []tree.RowLock
 	// Rival tells that the rows are in the way of ON CONFLICT, or of a key that goes. They count as they are now, whatever the snapshot has.
 	Rival bool
+	// Action tells that it is the second case: the statement is the action of a foreign key.
+	Action bool
 
 	// Of a query that reads one row of a table by its key:
 	Row   *Search // finds the columns of that row which the query reads, where it does nothing else; it may be nil

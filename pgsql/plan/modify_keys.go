@@ -179,7 +179,8 @@ func (c *changing) action(act action, places []int) *Stage {
 	c.changes(stage, q, false)
 	stage.Changes[0].ChecksLate = act.kind() == 'd'
 	stage.Part = c.add(c.planByKeys("action "+act.Constraint.Name+" "+act.event.Operation(), q, nil))
-	c.st.Modify.Parts[stage.Part].Rival = true
+	part := c.st.Modify.Parts[stage.Part]
+	part.Rival, part.Action = true, true
 	c.st.relyOn(act.Relation) // it may get triggers
 	return stage
 }
