@@ -216,3 +216,21 @@ func TestSerializableWriteMissesAFormerChild(t *testing.T) {
 		}
 	})
 }
+
+// Each block reads what the other writes, and one of them writes to a table that has joined its parent since the other's query.
+func TestWriteSkewThroughANewChild(t *testing.T) {
+	t.Parallel()
+	for _, k := range []struct{ parent, join, read string }{
+		{"PARTITION BY LIST (id)", "ALTER TABLE t ATTACH PARTITION child DEFAULT", "SELECT FROM t"},
+		{"", "ALTER TABLE child INHERIT t", "SELECT FROM t WHERE id = 1"},
+		{"", "ALTER TABLE child INHERIT t", "DELETE FROM t"},
+	} {
+		c := sqltest.Start(t, 2)
+		a, b := c.Nodes[1].Connect(), c.Nodes[0].Connect()
+		sqltest.Expect(t, a, "CREATE TABLE u (n int); CREATE TABLE t (id int PRIMARY KEY) "+k.parent+"; CREATE TABLE child (LIKE t)", "")
+		sqltest.Expect(t, a, "BEGIN ISOLATION LEVEL SERIALIZABLE; "+k.read+"; INSERT INTO u VALUES (1)", "")
+		sqltest.Expect(t, b, k.join, "")
+		sqltest.Expect(t, b, "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT FROM u; INSERT INTO child VALUES (1); COMMIT", "")
+		sqltest.Expect(t, a, "COMMIT", "ERROR 40001")
+	}
+}

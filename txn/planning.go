@@ -220,9 +220,9 @@ func (t *Transaction) followOthers(ctx context.Context) error {
 	return t.followCatalog(newest)
 }
 
-// followCatalog is changeset.Set.Follow with the client's error.
+// followCatalog has the changes and the reads take in a catalog of others.
 func (t *Transaction) followCatalog(cat *catalog.Catalog) error {
-	return asSchemaConflict(t.changes.Follow(cat))
+	return cmp.Or(asSchemaConflict(t.changes.Follow(cat)), t.reads.followFamilies(cat))
 }
 
 func asSchemaConflict(err error) error {

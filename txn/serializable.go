@@ -53,7 +53,9 @@ type readSet struct {
 	held  int                // how many of them it holds
 	open  []*resultset.Query // that compute their rows as the client asks for them: the state stays meanwhile
 	shown bool               // the client has seen rows that are not compared: the state stays
-	// overtaken is a query whose functions have taken a newer state, in which its tables are others. The transaction cannot commit a write.
+	// families has the tables that it has searched (families.go).
+	families map[uint32]*family
+	// overtaken is a query whose tables have got a child, or are others in a newer state that its functions have taken. The transaction cannot commit a write.
 	overtaken *plans.Plan
 	asleep    *time.Timer // lets them go while the client does nothing; nil while it does
 }
@@ -374,8 +376,8 @@ func (rs *readSet) recheckOnNewest(ctx context.Context) error {
 func (rs *readSet) check(ctx context.Context, again bool) error {
 	t := rs.tx
 	read := rs.tables()
-	if len(read) > 0 && rs.overtaken != nil {
-		return rowlocks.ErrReadChanged(rs.overtaken)
+	if err := rs.refuseOvertaken(); err != nil {
+		return err
 	} else if len(read) == 0 || t.commit.isPrepared() {
 		return nil
 	}
