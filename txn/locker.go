@@ -451,7 +451,38 @@ func (k *locking) finish(chosen []int, skips, stale bool) error {
 	}
 	k.locked += len(rows)
 	k.stride.Locked(t.locks, len(chosen))
+	if err := k.checkPrivate(chosen); err != nil {
+		return err
+	}
 	return t.keepLocked(k.ctx, k.portal, rows, stale)
+}
+
+// checkPrivate fails for an outdated row of a table that the transaction has had to itself only since its snapshot. Such a row needs no lock,
+// so no grant tells of it. The table writer checks the rows that are changed, but an action has to get past them first.
+func (k *locking) checkPrivate(chosen []int) error {
+	t := k.tx
+	if !t.hasSnapshot() {
+		return nil
+	}
+	var rows []rowlocks.Row
+	for _, c := range chosen {
+		for _, row := range k.rows[k.spans[c][0]:k.spans[c][1]] {
+			switch table := k.tableOf(row); {
+			case row.Changes && !k.portal.Plan.Action || table.shared || t.changes.Table(table.relation).Created():
+			case row.Key.Row == catalog.GoneRowID && k.portal.Plan.Gone != nil:
+				return rowlocks.ErrUpdated()
+			default:
+				rows = append(rows, row)
+			}
+		}
+	}
+	if rows == nil {
+		return nil
+	}
+	if k.portal.Plan.Rival {
+		k.portal.rivals = rowlocks.ItemsOf(rows)
+	}
+	return t.kept.checkLocked(k.ctx, rows)
 }
 
 // dropUnwanted leaves the rows to others that the call has locked for candidates which it has not chosen in the end.
