@@ -223,6 +223,9 @@ func (l *lockList) ofLikes(st *plan.Statement, s *ast.CreateStmt) {
 		for _, d := range st.Depends {
 			if r := l.find(like.Rel, []uint32{d.Relation}); Lockable(r) {
 				l.items = append(l.items, locks.OnTable(r.OID, locks.AccessShare))
+				for i := 0; like.Options&ast.LikeIndexes != 0 && i < len(r.Indexes); i++ {
+					l.items = append(l.items, locks.OnTable(r.Indexes[i].OID, locks.AccessShare))
+				}
 			}
 		}
 	}
