@@ -221,3 +221,15 @@ func TestSnapshotFromBeforeRowsHaveMoved(t *testing.T) {
 	sqltest.Expect(t, b, "ALTER TABLE t ADD PRIMARY KEY (k); ALTER TABLE t DROP CONSTRAINT t_pkey; CREATE UNIQUE INDEX ON t (id)", "")
 	sqltest.Expect(t, a, "INSERT INTO t VALUES (1, 1) ON CONFLICT (id) DO UPDATE SET k = 0 RETURNING id", "ERROR 40001")
 }
+
+// No lock keeps two blocks from giving a schema its first comment. The second edit finds its key taken, and is made again.
+func TestTakenKeyOfACatalog(t *testing.T) {
+	t.Parallel()
+	c := sqltest.Start(t, 1)
+	a, b := c.Nodes[0].Connect(), c.Nodes[0].Connect()
+	sqltest.Expect(t, a, "CREATE SCHEMA z", "")
+	sqltest.Expect(t, a, "BEGIN; COMMENT ON SCHEMA z IS 'a'", "")
+	sqltest.Expect(t, b, "COMMENT ON SCHEMA z IS 'b'", "")
+	sqltest.Expect(t, a, "COMMIT", "")
+	sqltest.Expect(t, b, "SELECT obj_description('z'::regnamespace, 'pg_namespace')", "a")
+}

@@ -181,6 +181,8 @@ func (a *applier) refusal(e *raftlog.Entry, op *raftlog.Operation, cause error) 
 		return conflict(op), nil
 	case errors.Is(cause, errOutdated): // The number is that of no condition.
 		return raftlog.Result{Status: raftlog.Outdated, Statement: len(e.Unchanged) + 1}, nil
+	case errors.Is(cause, treewriter.ErrTaken):
+		return raftlog.Result{Status: raftlog.SchemaChanged}, nil
 	case errors.Is(cause, treewriter.ErrUnknownCollation):
 		return result, notUnderstood(cause)
 	case errors.Is(cause, treewriter.ErrRefused):

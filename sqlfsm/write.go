@@ -45,6 +45,7 @@ func (x *executor) write(op *raftlog.Operation) (err error) {
 // edit is OpEdit. It changes nothing that a query of a user's table or the change stream shows.
 func (x *executor) edit(op *raftlog.Operation, result *raftlog.StatementResult) error {
 	x.watch = writeWatch{x: x, op: op}
+	x.trees.Unchecked = true // No edit changes a foreign key.
 	values, err := x.trees.Edit(op)
 	if x.used != nil {
 		x.used(sqlite.Access{Table: op.Edit.Table, Write: true, Changes: op.Edit.Action != rowedit.Insert}, int64(len(values)))

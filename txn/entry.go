@@ -46,7 +46,7 @@ func statusOf(result *raftlog.Result) raftlog.Status {
 	return result.Status
 }
 
-// nameIsTaken tells whether DDL has failed because others have given an object the same name.
+// nameIsTaken tells whether DDL of format 7 has failed because others have given an object the same name.
 func nameIsTaken(e *pgerr.Error) bool {
 	return e.Code == pgerr.UniqueViolation && e.Schema == violation.RawSchema && strings.HasPrefix(e.Table, "pg_")
 }

@@ -40,7 +40,7 @@ func (a addedColumn) addSQL() string {
 	return "ALTER TABLE " + a.table + " ADD COLUMN " + a.name + " " + types.StrictDecl(column.Type) + " DEFAULT " + a.value
 }
 
-// fill writes the value into the records that are there, which the executor reads without asking SQLite for defaults.
+// fill writes the value into the records that are there, for the nodes of release 0.3. In format 8 they show the default, and stay as they are.
 func (a addedColumn) fill() Op { return UpdateRows(a.table, []string{a.name}, nil, a.stored()) }
 
 func (a addedColumn) stored() types.Value {

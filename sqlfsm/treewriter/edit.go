@@ -2,6 +2,7 @@ package treewriter
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"polyreme/pgsql/exec/storage"
@@ -11,6 +12,9 @@ import (
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
+
+// ErrTaken tells that another row has a key which an edit gives. The proposer has to make that edit again for the newest catalog.
+var ErrTaken = pgerr.New(pgerr.UniqueViolation, "a key of a system catalog is taken")
 
 // rowEditor applies one raftlog.OpEdit.
 type rowEditor struct {
@@ -37,13 +41,23 @@ func (w *Writer) Edit(op *raftlog.Operation) (results []types.Value, err error) 
 			return err
 		}
 		defer w.forgetRow()
+		if err := w.settle(); err != nil {
+			return err
+		}
+		twins := len(w.twins)
 		for params := range slices.Chunk(op.Params, e.Width()) {
 			if err := e.apply(params); err != nil {
 				return err
 			}
 		}
-		return w.settle()
+		if err := w.settle(); err != nil || len(w.twins) == twins {
+			return err
+		}
+		return ErrTaken
 	})
+	if errors.Is(err, ErrRefused) { // The key is the rowid.
+		err = ErrTaken
+	}
 	return e.results, err
 }
 
