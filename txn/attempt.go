@@ -56,7 +56,7 @@ type attempt struct {
 	results []raftlog.StatementResult
 	caution caution
 	guard   guard
-	// validates tells that the writes have read rows which they leave unchanged, and that SERIALIZABLE has to check these.
+	// validates tells that the writes have read rows which they leave unchanged, and so have to run at the level of their transaction.
 	validates bool
 	// drawn has the values of sequences, which each run gets again. placeholders stands in for them, or is nil.
 	drawn        sequence.Drawn
@@ -136,7 +136,7 @@ func (a *attempt) run(ctx context.Context) error {
 	if err := run(ctx); err != nil {
 		return err
 	}
-	if a.before.isolation == ast.Serializable && !t.comparesReads() && a.leavesRows() && t.changes.Writes() {
+	if a.needsOwnLevel() {
 		a.validates = true
 		return errRefused
 	}
@@ -152,6 +152,15 @@ func (a *attempt) run(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// needsOwnLevel tells whether a run at READ COMMITTED may have a result that the level of the transaction does not allow. A run with locks misses a
+// row that others replace meanwhile, although each state has a row with that key. At SERIALIZABLE, a row that stays must still be the same at COMMIT.
+func (a *attempt) needsOwnLevel() bool {
+	if a.before.isolation < ast.RepeatableRead || a.tx.oneSnapshot() || !a.leavesRows() {
+		return false
+	}
+	return !a.isOptimistic() || a.before.isolation == ast.Serializable && a.tx.changes.Writes()
 }
 
 // chooseLocks decides how the attempt locks, and takes the weak locks of an optimistic one.
