@@ -124,6 +124,15 @@ func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.It
 	return err
 }
 
+// lockBriefly is lockAndRefresh for locks that the statement only waits for.
+func (c *Client) lockBriefly(ctx context.Context, p *Portal, items []locks.Item) error {
+	if items == nil {
+		return nil
+	}
+	defer c.locks.Drop(len(c.locks.Items()), func(it locks.Item) bool { return slices.Contains(items, it) })
+	return c.lockAndRefresh(ctx, p, items)
+}
+
 // avoidBusyName has DDL choose another automatic name, if others hold the lock of one. Admit then takes the locks of the new plan.
 func (c *Client) avoidBusyName(ctx context.Context, p *Portal, names []locks.Item) (renamed bool, err error) {
 	g, err := c.request(ctx, locks.Request{Items: names, Wait: locks.Fail, Patience: c.settings.CommitTimeout})

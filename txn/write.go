@@ -46,6 +46,9 @@ func (c *Client) Write(ctx context.Context, p *Portal, last bool, hold func() An
 	if err := c.Admit(ctx, p); err != nil {
 		return result, false, err
 	}
+	if err := c.lockBriefly(ctx, p, p.Plan.CopiedIndexes()); err != nil {
+		return result, false, err
+	}
 	if err := c.checkPins(ctx, p.Plan.Restriction); err != nil {
 		return result, false, err
 	}

@@ -223,12 +223,24 @@ func (l *lockList) ofLikes(st *plan.Statement, s *ast.CreateStmt) {
 		for _, d := range st.Depends {
 			if r := l.find(like.Rel, []uint32{d.Relation}); Lockable(r) {
 				l.items = append(l.items, locks.OnTable(r.OID, locks.AccessShare))
-				for i := 0; like.Options&ast.LikeIndexes != 0 && i < len(r.Indexes); i++ {
-					l.items = append(l.items, locks.OnTable(r.Indexes[i].OID, locks.AccessShare))
-				}
 			}
 		}
 	}
+}
+
+// CopiedIndexes returns the locks of the indexes that CREATE TABLE … LIKE copies. PostgreSQL gives these up at once.
+func (p *Plan) CopiedIndexes() (items []locks.Item) {
+	s, creates := p.Raw.Stmt.(*ast.CreateStmt)
+	for i := 0; creates && i < len(s.Likes); i++ {
+		r := (&lockList{cat: p.Catalog}).find(s.Likes[i].Rel, p.Named())
+		if !Lockable(r) || s.Likes[i].Options&ast.LikeIndexes == 0 {
+			continue
+		}
+		for _, index := range r.Indexes {
+			items = append(items, locks.OnTable(index.OID, locks.AccessShare))
+		}
+	}
+	return items
 }
 
 // ofClusterIndex adds the lock of the index that CLUSTER ON names.
