@@ -191,7 +191,7 @@ func (a *attempt) chooseLocks(ctx context.Context) error {
 	if contested {
 		a.guard = byYieldingLocks
 		t.weakLocks.Release(0)
-		t.locks.Cut(a.before.locks)
+		t.cutLocks(a.before.locks)
 	}
 	return nil
 }
@@ -366,7 +366,7 @@ func (a *attempt) undo(ctx context.Context, lost bool) (err error) {
 	t.reads, t.hot, t.Deferred.State = readSet{tx: t}, handOver{tx: t}, a.before.events
 	t.changes.RollbackTo(t.begun, false)
 	t.changes.Replaced, t.changes.Unlisted = nil, nil
-	t.locks.Cut(a.before.locks)
+	t.cutLocks(a.before.locks)
 	if a.before.current != nil {
 		t.drawn.values, t.drawn.last = maps.Clone(a.before.current), a.before.last
 	}

@@ -102,6 +102,9 @@ func (l *locker) Lock(b *exec.Batch) error {
 			return err
 		}
 	}
+	if err := l.tx.lockSequencesOf(l.portal.Plan); err != nil { // PostgreSQL draws the values of a row before it locks that row.
+		return err
+	}
 	err := l.lock(b)
 	b.Refused = l.tx.oneSnapshot() && pgerr.Code(err) == pgerr.SerializationFailure
 	return err

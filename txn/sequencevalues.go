@@ -58,15 +58,35 @@ func (c *Client) giveBack(ctx context.Context, back []raftlog.Operation) {
 	}
 }
 
-// lockSequence waits for a transaction that alters a sequence. Admit has done so where a constant names it.
+// lockSequence waits for a transaction that alters a sequence. As in PostgreSQL, that happens at the first draw and not before the statement.
 func (t *Transaction) lockSequence(oid uint32) error {
-	if it := locks.OnTable(oid, locks.RowExclusive); !t.locks.Has(it) {
+	it := locks.OnTable(oid, locks.RowExclusive)
+	if t.locks.Has(it) {
+		return nil
+	}
+	items := []locks.Item{it}
+	if _, free := t.locks.Try(items); !free {
 		if err := t.attempt.needLocks(); err != nil {
 			return err
 		}
-		return t.LockTables(t.Running(), []locks.Item{it}, locks.Block)
 	}
-	return nil
+	return t.LockTables(t.Running(), items, locks.Block)
+}
+
+// lockSequencesOf is lockSequence for the shared ones that a statement names.
+func (t *Transaction) lockSequencesOf(p *plans.Plan) (err error) {
+	for _, oid := range p.DrawsFrom {
+		if err == nil && plans.Lockable(p.Catalog.RelationByOID(oid)) {
+			err = t.lockSequence(oid)
+		}
+	}
+	return err
+}
+
+// cutLocks gives up all locks but the first n. Those of nextval stay, since its effect does.
+func (t *Transaction) cutLocks(n int) {
+	cat := t.node.Catalogs.Last()
+	t.locks.Drop(n, func(it locks.Item) bool { return it.Mode != locks.RowExclusive || cat.Sequence(it.Key.Relation) == nil })
 }
 
 func errDrawsHere() error {
@@ -117,7 +137,7 @@ func (q drawing) move(oid uint32, note func(oid uint32, value int64), do func() 
 
 func (q drawing) NextValue(oid uint32) (int64, error) {
 	if placeholders := q.tx.attempt.placeholders; placeholders != nil {
-		return placeholders.Next(), nil
+		return placeholders.Next(), q.tx.lockSequence(oid)
 	}
 	return q.move(oid, q.tx.noteDrawn, func() (int64, error) {
 		if at, sequence := q.private(oid); at != nil {

@@ -20,13 +20,12 @@ import (
 //     covered becomes a read.
 //   - A query that has seen undone writes cannot run again. All stored rows that it may have read must be the same instead.
 
-// unlockSince gives up the locks that were taken after a mark. That of nextval stays, since its effect does.
+// unlockSince gives up the locks that were taken after a mark.
 func (t *Transaction) unlockSince(m *mark) {
 	if held := t.locks.Items(); t.comparesReads() && t.state != nil && len(held) > m.locks {
 		t.reads.addLocked(held[m.locks:])
 	}
-	cat := t.node.Catalogs.Last()
-	t.locks.Drop(m.locks, func(it locks.Item) bool { return it.Mode != locks.RowExclusive || cat.Sequence(it.Key.Relation) == nil })
+	t.cutLocks(m.locks)
 }
 
 // lockedRowsMax is how many rows of one rollback the entry checks singly.

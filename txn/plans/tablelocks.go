@@ -44,7 +44,7 @@ func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) (named 
 	eachUsed(st, add)
 	for _, inner := range st.Body { // PostgreSQL analyzes these statements, and does not plan them.
 		eachUsed(inner, func(oid uint32, m locks.Mode) {
-			if !inner.Descendants[oid] && !slices.Contains(inner.DrawsFrom, oid) {
+			if !inner.Descendants[oid] {
 				l.add(oid, m)
 			}
 		})
@@ -62,7 +62,7 @@ func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) (named 
 
 // eachUsed gives take the relations of a statement with their modes, in the order in which the statement names them, and a view before its tables.
 func eachUsed(st *plan.Statement, take func(oid uint32, m locks.Mode)) {
-	modes, others := map[uint32]locks.Mode{}, slices.Concat([]uint32{st.Target}, st.OtherTargets, st.DrawsFrom)
+	modes, others := map[uint32]locks.Mode{}, slices.Concat([]uint32{st.Target}, st.OtherTargets)
 	for _, oid := range others {
 		modes[oid] = locks.RowExclusive
 	}
