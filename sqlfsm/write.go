@@ -62,6 +62,16 @@ func (x *executor) edit(op *raftlog.Operation, result *raftlog.StatementResult) 
 	return err
 }
 
+// RehearseEdits runs operations of the kinds OpDefine and OpEdit as apply does, but in a transaction of the caller.
+func RehearseEdits(conn *sqlite.Conn, operations []raftlog.Operation) (err error) {
+	x := &executor{conn: conn}
+	x.trees = treewriter.New(conn, new(RowHasher).Sum, &x.watch)
+	for i := 0; err == nil && i < len(operations); i++ {
+		err = x.run(0, &operations[i], new(raftlog.StatementResult), false)
+	}
+	return err
+}
+
 // Row implements treewriter.Observer.
 func (w *writeWatch) Row(row *treewriter.Change) error {
 	if w.lists {

@@ -123,11 +123,11 @@ func TestFailedUpgrade(t *testing.T) {
 			dir = filepath.Join(databases.OthersDir(n.Dir), n.MustQuery("SELECT oid FROM pg_database WHERE datname = 'other'"))
 		}
 		n.Stop()
-		tamper(t, dir, `CREATE TRIGGER obstacle BEFORE INSERT ON polyreme_relation_version WHEN new.relation = 1
-			BEGIN SELECT RAISE(ABORT, 'an obstacle'); END`)
+		// All functions that the upgrade adds get the same key.
+		tamper(t, dir, "ALTER TABLE pg_proc ADD extra INTEGER DEFAULT 0; UPDATE pg_proc SET extra = oid; CREATE UNIQUE INDEX obstacle ON pg_proc (extra)")
 		n.Program = current(t)
 		n.Start()
-		waitLogged(t, n, "upgrade.* fails.*older release can still open.*an obstacle")
+		waitLogged(t, n, "upgrade.* fails.*older release can still open.*a key of a system catalog is taken")
 		switch {
 		case r.rolls():
 			n.MustQuery("UPDATE app.t SET i = 7") // it goes on in the older format
@@ -140,7 +140,7 @@ func TestFailedUpgrade(t *testing.T) {
 		checkSmallDatabase(t, n)
 
 		n.Stop()
-		tamper(t, dir, "DROP TRIGGER obstacle")
+		tamper(t, dir, "DROP INDEX obstacle")
 		restart(n, current(t))
 		waitUpgraded(t, n)
 		checkSmallDatabase(t, n)

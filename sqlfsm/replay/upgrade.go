@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -53,17 +54,14 @@ func Upgrade(conn *sqlite.Conn) (e *raftlog.Entry, others []catalog.File, err er
 // find out whether that works. conn is in a transaction, which the caller rolls back.
 func RehearseUpgrade(conn *sqlite.Conn) (err error) {
 	defer reportPanic(&err)
-	query := queryOn(conn)
-	u, err := catalog.Upgrade(query, plan.ViewAnalysis())
-	if u == nil {
+	e, _, err := Upgrade(conn)
+	if e == nil {
 		return err
 	}
-	for _, op := range u.Ops {
-		if err := op.Run(query); err != nil {
-			return err
-		}
+	if err := sqlfsm.RehearseEdits(conn, e.Operations); err != nil {
+		return err
 	}
-	_, err = catalog.Load(query)
+	_, err = catalog.Load(queryOn(conn))
 	return err
 }
 
