@@ -78,6 +78,7 @@ func (a *Analyzer) called(fn *builtin.Function) {
 		a.operands.calls++
 	}
 	a.names.Does(fn.Effects)
+	a.names.Found.LooksUpNames = a.names.Found.LooksUpNames || fn.LooksUpName()
 }
 
 // inlineBody gives a call of a function in SQL its body, if that can be part of the statement.

@@ -468,3 +468,8 @@ func orderedArguments(parts []string, direct int) string {
 	}
 	return strings.TrimSpace(strings.Join(parts[:direct], ", ") + " ORDER BY " + strings.Join(ordered, ", "))
 }
+
+// LooksUpName tells whether the function is one of registerLookups.
+func (f *Function) LooksUpName() bool {
+	return f.Language == 'i' && (strings.HasPrefix(f.Source, "to_reg") || f.Source == "text_regclass")
+}

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"slices"
-	"strings"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
@@ -16,7 +15,6 @@ import (
 func (a planner) planQuery(st *Statement, q *tree.Query) {
 	st.Executable, st.Locks = true, a.markLocks(q)
 	a.notePrunings(q)
-	st.LooksUpNames = tree.QueryContains(q, looksUpName)
 	st.NeedsConstants = tree.QueryContains(q, mayHaveCommonKeys) || a.names.Catalog.Level.Has(level.RangeComparisons) && tree.QueryContains(q, mayHaveConstantRange)
 	facts := a.names.Options.Facts
 	if facts != nil && facts.Searches {
@@ -46,11 +44,6 @@ func (a planner) plannerConfig(facts *distribution.Facts) queryplanner.Config {
 			return slices.ContainsFunc(a.names.Found.Functions, func(f *catalog.Function) bool { return uint32(f.OID) == oid })
 		},
 	}
-}
-
-func looksUpName(x tree.Expr) bool {
-	f, calls := x.(*tree.Call)
-	return calls && strings.HasPrefix(f.Fn.Name, "to_reg")
 }
 
 // mayHaveCommonKeys tells whether x is an OR whose first arm joins two tables by an equality with a parameter in it. The planner

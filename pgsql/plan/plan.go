@@ -325,7 +325,7 @@ func (a planner) finish(st *Statement) {
 	hasTid := slices.Contains(st.Params, types.TidOID) || slices.Contains(st.Params, types.TidArrayOID)
 	st.NamesXmin, st.ShowsXmin, st.CtidLimits = a.names.Found.NamesXmin, a.names.Found.ShowsXmin, a.names.Found.CtidLimits
 	st.TakesCtid = st.NamesCtid && hasTid || a.names.Found.SeeksCtid && len(a.names.Found.CtidsOf) == 1
-	st.Effects, st.DrawsFrom = a.names.Found.Effects, a.names.Found.DrawsFrom
+	st.Effects, st.DrawsFrom, st.LooksUpNames = a.names.Found.Effects, a.names.Found.DrawsFrom, a.names.Found.LooksUpNames
 	if st.Notices = append(st.Notices, a.names.Found.Notices...); st.Events != nil {
 		st.Events.Notices, st.Notices = st.Notices, nil
 	}

@@ -52,6 +52,7 @@ func (l *Names) Upserts(r *tree.Entry) {
 type behavior struct {
 	Effects      effect.Set
 	Volatile     bool          // it has a volatile operator or function
+	LooksUpNames bool          // it calls to_regclass or one of its kin
 	CtidsOf      []*tree.Entry // whose column ctid it names
 	SeeksCtid    bool          // it names one of these columns in a condition
 	CtidLimits   []CtidLimit
