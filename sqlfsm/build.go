@@ -53,9 +53,9 @@ const (
 
 // Begin returns the operations that make an empty tree of each shape.
 func (b Build) Begin(shapes ...Shape) []raftlog.Operation {
-	operations := []raftlog.Operation{{Kind: raftlog.OpDefine, SQL: "CREATE TABLE " + b.parts() + " (part)"}}
+	operations := []raftlog.Operation{raftlog.Define("CREATE TABLE " + b.parts() + " (part)")}
 	for n, shape := range shapes {
-		operations = append(operations, raftlog.Operation{Kind: raftlog.OpDefine, SQL: "CREATE TABLE " + b.tree(n) + " " + string(shape)})
+		operations = append(operations, raftlog.Define("CREATE TABLE "+b.tree(n)+" "+string(shape)))
 	}
 	return operations
 }

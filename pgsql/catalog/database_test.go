@@ -1,7 +1,9 @@
 package catalog
 
 import (
+	"cmp"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"polyreme/pgsql/types"
@@ -51,7 +53,7 @@ func (db *testDatabase) run(ops []Op) {
 		db.t.Fatal(err)
 	}
 	for _, op := range ops {
-		if err := op.Run(db.query); err != nil {
+		if err := runOp(op, db.query); err != nil {
 			db.t.Fatal(err)
 		}
 	}
@@ -85,4 +87,17 @@ func (db *testDatabase) query(sql string, params []types.Value, yield func(row [
 			return err
 		}
 	}
+}
+
+// runOp has SQLite do what apply would.
+func runOp(op Op, query Query) (err error) {
+	ignore := func([]types.Value) error { return nil }
+	if op.Rows == nil {
+		return query(op.Definition, nil, ignore)
+	}
+	sql := op.Rows.SQL()
+	for params := range slices.Chunk(op.Params, op.Rows.Width()) {
+		err = cmp.Or(err, query(sql, params, ignore))
+	}
+	return err
 }

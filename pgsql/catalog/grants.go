@@ -204,7 +204,7 @@ func (e *Edit) addGrants(w *opWriter) {
 		w.change(UpdateRows("pg_attribute", []string{"attacl"}, []string{"attrelid"}, null, number(oid)))
 		for _, g := range e.grants[oid] {
 			if in, list := aclColumns[g.class], types.ACLValue(g.list); g.sub == 0 {
-				w.change(UpdateRows(in.table, []string{in.column}, []string{"oid"}, list, number(oid)))
+				w.change(setByOID(in.table, oid, in.column, list))
 			} else {
 				w.change(UpdateRows("pg_attribute", []string{"attacl"}, []string{"attrelid", "attnum"}, list, number(oid), number(g.sub)))
 			}

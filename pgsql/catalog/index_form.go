@@ -59,7 +59,7 @@ func (i *Index) Abandon() {
 
 // SetIndexPages returns the Op that gives an index about so many relpages, and keeps its form.
 func SetIndexPages(index uint32, pages int64) Op {
-	op := UpdateRows("pg_class", []string{"relpages"}, []string{"oid"}, number(pages-pages%IndexForms), number(index))
+	op := setByOID("pg_class", index, "relpages", number(pages-pages%IndexForms))
 	op.Rows.Rule = rowedit.IndexPages
 	return op
 }

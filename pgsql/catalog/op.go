@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"fmt"
 	"slices"
 
 	"polyreme/pgsql/rowedit"
@@ -46,27 +45,12 @@ func AppendOp(ops []Op, op Op) []Op {
 	return append(ops, op)
 }
 
-// Run has SQLite do the same as the Op, outside of the log.
-func (op Op) Run(query Query) error {
-	ignore := func([]types.Value) error { return nil }
-	if op.Rows == nil {
-		return query(op.Definition, nil, ignore)
-	}
-	sql := op.Rows.SQL()
-	for params := range slices.Chunk(op.Params, op.Rows.Width()) {
-		if err := query(sql, params, ignore); err != nil {
-			return fmt.Errorf("edit %s: %w", op.Rows.Table, err)
-		}
-	}
-	return nil
-}
-
 // DefaultIn returns what a column of a system catalog has in a new row that does not name it.
 func DefaultIn(table *Relation, c *Column) types.Value {
 	at := slices.IndexFunc(addedColumns, func(a addedColumn) bool { return a.table == table.Name && a.name == c.Name })
 	switch {
 	case at >= 0:
-		return addedColumns[at].stored()
+		return addedColumns[at].value
 	case !c.NotNull:
 		return null
 	case c.Type == types.Float4OID:

@@ -3,6 +3,7 @@ package catalog
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -19,38 +20,39 @@ import (
 // addedColumn is a column that a system table stores from level 18 on.
 type addedColumn struct {
 	table, name string
-	value       string // in SQLite's SQL, of the rows that do not give one
+	value       types.Value // of the rows that do not give one
 }
 
 // addedColumns are all of them. The tables that databases share can have none: their rows are copied between files of both levels.
 var addedColumns = []addedColumn{
-	{"pg_class", "relallfrozen", "0"},
-	{"pg_collation", "collicurules", "NULL"},
-	{"pg_constraint", "conenforced", "1"},
-	{"pg_constraint", "conperiod", "0"},
-	{"pg_publication", "pubgencols", "'n'"},
-	{"pg_subscription", "subfailover", "0"},
-	{"pg_subscription", "suborigin", "'any'"},
-	{"pg_subscription", "subpasswordrequired", "1"},
-	{"pg_subscription", "subrunasowner", "1"},
+	{"pg_class", "relallfrozen", zero},
+	{"pg_collation", "collicurules", null},
+	{"pg_constraint", "conenforced", number(1)},
+	{"pg_constraint", "conperiod", zero},
+	{"pg_publication", "pubgencols", text("n")},
+	{"pg_subscription", "subfailover", zero},
+	{"pg_subscription", "suborigin", text("any")},
+	{"pg_subscription", "subpasswordrequired", number(1)},
+	{"pg_subscription", "subrunasowner", number(1)},
 }
 
 func (a addedColumn) addSQL() string {
 	column := system18()[systemTable(a.table).OID].Column(a.name)
-	return "ALTER TABLE " + a.table + " ADD COLUMN " + a.name + " " + types.StrictDecl(column.Type) + " DEFAULT " + a.value
+	return "ALTER TABLE " + a.table + " ADD COLUMN " + a.name + " " + types.StrictDecl(column.Type) + " DEFAULT " + a.literal()
 }
 
 // fill writes the value into the records that are there, for the nodes of release 0.3. In format 8 they show the default, and stay as they are.
-func (a addedColumn) fill() Op { return UpdateRows(a.table, []string{a.name}, nil, a.stored()) }
+func (a addedColumn) fill() Op { return UpdateRows(a.table, []string{a.name}, nil, a.value) }
 
-func (a addedColumn) stored() types.Value {
-	switch a.value {
-	case "NULL":
-		return null
-	case "0", "1":
-		return flag(a.value == "1")
+// literal writes the value in SQLite's SQL.
+func (a addedColumn) literal() string {
+	switch a.value.Kind {
+	case types.Null:
+		return "NULL"
+	case types.Int:
+		return strconv.FormatInt(a.value.Int64(), 10)
 	}
-	return text(strings.Trim(a.value, "'"))
+	return "'" + string(a.value.Bytes) + "'"
 }
 
 // derivedColumns are the columns of tables that level 18 shows in the place of a stored one.

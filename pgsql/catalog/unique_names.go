@@ -13,7 +13,15 @@ type UniqueName struct{ Table, Index, Key string }
 
 // RelationName returns that of a relation.
 func RelationName(schema uint32, name string) UniqueName {
-	return UniqueName{"pg_class", "pg_class_relname_nsp_index", fmt.Sprintf("%s\x00%d\x00", name, schema)}
+	return UniqueName{"pg_class", "pg_class_relname_nsp_index", string(appendKey(appendKey(nil, text(name)), number(schema)))}
+}
+
+// appendKey appends one value of a key.
+func appendKey(key []byte, v types.Value) []byte {
+	if v.Kind == types.Int {
+		return fmt.Appendf(key, "%d\x00", v.Int64())
+	}
+	return append(append(key, v.Bytes...), 0)
 }
 
 // namedByParent are the catalogs whose names count within one relation or type, which is locked anyway.
@@ -31,11 +39,7 @@ func (c *Catalog) uniqueName(r *row) (name UniqueName, named bool) {
 	}
 	var key []byte
 	for _, column := range table.Indexes[at].Columns {
-		if v := r.value(column.Name); v.Kind == types.Int {
-			key = fmt.Appendf(key, "%d\x00", v.Int64())
-		} else {
-			key = append(append(key, v.Bytes...), 0)
-		}
+		key = appendKey(key, r.value(column.Name))
 	}
 	return UniqueName{table.Name, table.Indexes[at].Name, string(key)}, true
 }

@@ -1,9 +1,11 @@
 package plan
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -53,7 +55,7 @@ func newSession(t testing.TB) *session {
 		}
 	}
 	for _, op := range catalog.Genesis() {
-		if err := op.Run(s.query); err != nil {
+		if err := runOp(op, s.query); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -79,7 +81,12 @@ func (s *session) run(op ddl.Op, params []types.Value, yield func([]types.Value)
 	}
 	switch op.Step {
 	case ddl.EditRows:
-		return catalog.Op{Rows: op.Rows, Params: op.Params}.Run(s.query)
+		for row := range slices.Chunk(op.Params, op.Rows.Width()) {
+			if err := s.query(op.Rows.SQL(), row, yield); err != nil {
+				return err
+			}
+		}
+		return nil
 	case ddl.AddIndex:
 		return s.conn.AddEmptyIndex(op.SQL)
 	case ddl.DefineTable, ddl.DropColumns:
@@ -271,4 +278,17 @@ func errorText(e *pgerr.Error) string {
 		text += fmt.Sprintf(" at %d", e.Position)
 	}
 	return text + "\n"
+}
+
+// runOp has SQLite do what apply would.
+func runOp(op catalog.Op, query catalog.Query) (err error) {
+	ignore := func([]types.Value) error { return nil }
+	if op.Rows == nil {
+		return query(op.Definition, nil, ignore)
+	}
+	sql := op.Rows.SQL()
+	for params := range slices.Chunk(op.Params, op.Rows.Width()) {
+		err = cmp.Or(err, query(sql, params, ignore))
+	}
+	return err
 }
