@@ -123,7 +123,7 @@ func (m *Mirror) copyState(ctx context.Context, l Listed) error {
 	if err != nil {
 		return err
 	}
-	stored, err := m.to.packsOf(ctx, s.Chain)
+	stored, err := m.to.packsOf(ctx, pagesFolder, s.Chain)
 	if err != nil {
 		return err
 	}

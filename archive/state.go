@@ -77,7 +77,7 @@ func (a *Archive) ReadState(ctx context.Context, l Listed) (*State, error) {
 
 // CheckPacks makes sure by a listing that the store has all packs of a state.
 func (a *Archive) CheckPacks(ctx context.Context, s *State) error {
-	stored, err := a.packsOf(ctx, s.Chain)
+	stored, err := a.packsOf(ctx, pagesFolder, s.Chain)
 	if err != nil {
 		return err
 	}
@@ -91,10 +91,10 @@ func missingPack(p Pack) error {
 	return damaged(pagesFolder+p.Name, "is missing, or has another size than it had")
 }
 
-// packsOf lists the packs of a chain, or of all chains for "", by the names of their objects.
-func (a *Archive) packsOf(ctx context.Context, chain string) (map[string]store.Object, error) {
+// packsOf lists the pages or the sums of a chain, or of all chains for "", by the names of their objects.
+func (a *Archive) packsOf(ctx context.Context, folder, chain string) (map[string]store.Object, error) {
 	stored := map[string]store.Object{}
-	for o, err := range a.objects(ctx, pagesFolder, pagesFolder+chain) {
+	for o, err := range a.objects(ctx, folder, folder+chain) {
 		if err != nil {
 			return nil, err
 		}

@@ -254,7 +254,7 @@ func (v *surveying) checkChains(ctx context.Context) error {
 	if len(chains) == 1 {
 		only = v.listed[0].suffix
 	}
-	packs, err := v.archive.packsOf(ctx, only)
+	packs, err := v.archive.packsOf(ctx, pagesFolder, only)
 	if err != nil {
 		return err
 	}

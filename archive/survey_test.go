@@ -222,3 +222,22 @@ func TestPackTouchedBeforeALaterState(t *testing.T) {
 		t.Errorf("the windows are %s: %v", got, err)
 	}
 }
+
+// TestPackTouchedBeforeItsState has no date that a survey could doubt, so its writer finds it.
+func TestPackTouchedBeforeItsState(t *testing.T) {
+	a, ctx := newArchive(t), t.Context()
+	w := a.NewChain(ctx)
+	if err := w.Add(ctx, databases.Pages{Numbers: []uint32{1}, Data: make([]byte, sqlite.PageSize)}); err != nil {
+		t.Fatal(err)
+	}
+	w.uploading.Wait()
+	pack, uploaded := w.added[0], time.Now().Add(-time.Hour)
+	err := errors.Join(os.Chtimes(filepath.Join(a.location, sumsFolder, pack.Name), uploaded, uploaded),
+		os.WriteFile(filepath.Join(a.location, pagesFolder, pack.Name), make([]byte, pack.Bytes), 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := w.Finish(databases.Cut{Index: 1, Files: map[uint32]uint32{0: 1}}, "", 0); !errors.Is(err, ErrDamaged) {
+		t.Errorf("the state is finished with %v", err)
+	}
+}

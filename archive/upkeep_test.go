@@ -65,7 +65,7 @@ func TestKeptStates(t *testing.T) {
 		t.Error("a moment without a kept state is taken for one")
 	}
 	must(0, a.Forget(t.Context(), manual))
-	if got, packs := expire(Retention{Moments: time.Hour}), must(a.packsOf(t.Context(), "")); got != "" || len(packs) != 1 {
+	if got, packs := expire(Retention{Moments: time.Hour}), must(a.packsOf(t.Context(), pagesFolder, "")); got != "" || len(packs) != 1 {
 		t.Errorf("without a reason to keep any, there are %d packs and the kept states %s", len(packs), got)
 	}
 }

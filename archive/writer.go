@@ -23,12 +23,19 @@ type Writer struct {
 	archive *Archive
 	last    State            // without packs before the first
 	known   map[uint32][]sum // of the pages that the chain has, by database; nil when they need not be compared
-	added   []*Pack          // since the last state
+	added   []*upload        // since the last state
 
 	ctx       context.Context // of the uploads; the first that fails ends it
 	fail      context.CancelCauseFunc
 	slots     chan struct{} // one for each upload
 	uploading sync.WaitGroup
+}
+
+// upload is a pack that no state names yet.
+type upload struct {
+	Pack
+	// took is the time in which its sums and then its pages were stored.
+	took time.Duration
 }
 
 func randomName() string { return strings.ToLower(rand.Text()[:16]) }
@@ -81,14 +88,16 @@ func (w *Writer) Add(ctx context.Context, p databases.Pages) error {
 		<-w.slots
 		return context.Cause(w.ctx)
 	}
-	pack := &Pack{Name: w.last.Chain + "-" + randomName(), Database: p.Database, Pages: len(p.Numbers)}
+	pack := &upload{Pack: Pack{Name: w.last.Chain + "-" + randomName(), Database: p.Database, Pages: len(p.Numbers)}}
 	w.added = append(w.added, pack)
 	w.uploading.Go(func() {
 		defer func() { <-w.slots }()
 		err := w.insist(func() (err error) {
+			began := time.Now()
 			if _, err = w.archive.put(w.ctx, sumsFolder+pack.Name, packHead(p), sums); err == nil {
 				pack.Bytes, err = w.archive.put(w.ctx, pagesFolder+pack.Name, packHead(p), p.Data)
 			}
+			pack.took = time.Since(began)
 			return err
 		})
 		if err != nil {
@@ -147,7 +156,7 @@ func (w *Writer) Finish(cut databases.Cut, release string, follows raftlog.Index
 	s.Packs, s.Added = slices.Clone(s.Packs), 0
 	for _, pack := range w.added {
 		pack.State = s.Index
-		s.Packs, s.Added = append(s.Packs, *pack), s.Added+pack.Bytes
+		s.Packs, s.Added = append(s.Packs, pack.Pack), s.Added+pack.Bytes
 	}
 	if len(w.last.Packs) == 0 {
 		s.Full, s.ChainBegan = len(s.Packs), s.Time
@@ -158,8 +167,32 @@ func (w *Writer) Finish(cut databases.Cut, release string, follows raftlog.Index
 	if err := w.insist(func() error { return w.archive.putJSON(w.ctx, s.name(stateFolder, s.Chain), &s) }); err != nil {
 		return nil, err
 	}
+	if err := w.insist(w.checkTouched); err != nil {
+		return nil, fmt.Errorf("finish a base backup: %w", err)
+	}
 	w.last, w.known, w.added = s, nil, nil
 	return &s, nil
+}
+
+// checkTouched reads the new packs that the store dates later than their uploads. A survey notices only a date that is later than the state's, and
+// a large state may come hours after its first pack. The date of the sums tells when an upload has begun by the store's clock.
+func (w *Writer) checkTouched() error {
+	sums, err := w.archive.packsOf(w.ctx, sumsFolder, w.last.Chain)
+	if err != nil {
+		return err
+	}
+	pages, err := w.archive.packsOf(w.ctx, pagesFolder, w.last.Chain)
+	for i := 0; err == nil && i < len(w.added); i++ {
+		pack := w.added[i]
+		written, latest := pages[pagesFolder+pack.Name].Written, sums[sumsFolder+pack.Name].Written.Add(pack.took)
+		if written.Nanosecond() == 0 { // S3 has whole seconds.
+			latest = latest.Add(time.Second)
+		}
+		if written.After(latest) {
+			_, err = w.archive.get(w.ctx, pagesFolder+pack.Name)
+		}
+	}
+	return err
 }
 
 // Close gives up what has been added since the last state.
