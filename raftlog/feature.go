@@ -58,6 +58,7 @@ const (
 	LongNodeMarks     // nodes are told apart by millions of marks
 	XactCounter       // each transaction id is drawn by an entry of its own
 	RegexpPreferences // a regular expression and its groups match as much or as little as in PostgreSQL
+	KeyForms          // tables keep -0 in arrays and vectors, and the trailing blanks of bpchar
 
 	featureCount
 )
@@ -100,6 +101,7 @@ var formats = [featureCount]Version{
 	LongNodeMarks:     Version8,
 	XactCounter:       Version8,
 	RegexpPreferences: Version8,
+	KeyForms:          Version8,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

@@ -13,16 +13,36 @@ type Rows struct {
 	Data    []byte
 }
 
-// Append adds one row of r.Columns values. A client's node also keeps rows of the executor so, whose values may have
-// types.Value.Blanks. Those of an entry's result come from SQLite, and have none.
-func (r *Rows) Append(row []types.Value) {
+// AppendRow is AppendValues for a row of the executor, whose values may have types.Value.Blanks. No entry has such a row.
+func AppendRow(dst []byte, row []types.Value) []byte {
 	for _, v := range row {
 		if v.Blanks() > 0 {
-			r.Data = types.AppendWithBlanks(r.Data, v)
+			dst = types.AppendWithBlanks(dst, v)
 		} else {
-			r.Data = AppendValue(r.Data, v)
+			dst = AppendValue(dst, v)
 		}
 	}
+	return dst
+}
+
+// DecodeRow is DecodeValues for what AppendRow has written.
+func DecodeRow(b []byte, dst []types.Value) (rest []byte, err error) {
+	in := reader{b: b}
+	for i := range dst {
+		if len(in.b) == 0 || in.b[0] != types.BlanksTag {
+			in.valueInto(&dst[i])
+		} else if v, rest, ok := types.CutWithBlanks(in.b); ok {
+			dst[i], in.b = v, rest
+		} else {
+			in.fail("blanks")
+		}
+	}
+	return in.b, in.err
+}
+
+// Append adds one row of r.Columns values.
+func (r *Rows) Append(row []types.Value) {
+	r.Data = AppendRow(r.Data, row)
 	r.Count++
 }
 
@@ -32,20 +52,11 @@ func (r *Rows) Next(dst []types.Value) (bool, error) {
 	if r.Count == 0 {
 		return false, nil
 	}
-	in := reader{b: r.Data}
-	for i := range dst[:r.Columns] {
-		if len(in.b) == 0 || in.b[0] != types.BlanksTag {
-			dst[i] = in.value()
-		} else if v, rest, ok := types.CutWithBlanks(in.b); ok {
-			dst[i], in.b = v, rest
-		} else {
-			in.fail("blanks")
-		}
+	rest, err := DecodeRow(r.Data, dst[:r.Columns])
+	if err != nil {
+		return false, err
 	}
-	if in.err != nil {
-		return false, in.err
-	}
-	r.Data = in.b
+	r.Data = rest
 	r.Count--
 	return true, nil
 }

@@ -92,7 +92,9 @@ func (h *decodingHost) Matches(where string, table *changes.Relation, row []type
 	}
 	params := make([]types.Value, len(q.columns))
 	for n, column := range q.columns {
-		params[n] = row[column]
+		if params[n] = row[column]; table.Columns[column].Type == types.BpcharOID {
+			params[n] = types.SplitBlanks(params[n])
+		}
 	}
 	result, err := h.Run(h.ctx, q.statement, params, 0)
 	return err == nil && result.Rows[0][0].Bool(), err

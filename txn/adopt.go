@@ -167,6 +167,7 @@ func (k *keptSnapshot) adoptColumns(table *catalog.Relation, added []*catalog.Co
 			continue
 		} else if inCatalog {
 			missing, err = ddl.MissingValue(c)
+			missing = descriptor.NewTable(table).Field(c.Physical).Stored(missing, k.tx.node.Store.Version())
 		}
 		if err == nil {
 			err = rows.AddField(c.Physical, missing)

@@ -200,7 +200,7 @@ func (d *definition) scan(ctx context.Context, newest *state, i int) error {
 	return drain(ctx, rows, func(row []types.Value) error {
 		switch {
 		case s.Kind == ddl.NewColumn:
-			return d.addColumn(s, row[0].Clone())
+			return d.addColumn(s, descriptor.NewTable(s.Table).Field(s.Column).Stored(row[0].Clone(), t.node.Store.Version()))
 		case !row[0].IsNull() && row[0].Bool():
 			return new(*s.Violation)
 		}
@@ -231,9 +231,16 @@ func (d *definition) rewrite(ctx context.Context, s *ddl.Scan, rows *resultset.Q
 	if stamps {
 		c.Fields = append(c.Fields, into.Field(catalog.VersionColumn))
 	}
-	renumbers := false
+	fields := make([]*descriptor.Field, len(s.Fields))
+	for i, name := range s.Fields {
+		fields[i] = table.Field(name)
+	}
+	renumbers, format := false, t.node.Store.Version()
 	err = drain(ctx, rows, func(row []types.Value) error {
-		c.RowID, c.Values = row[0].Int64(), append(c.Values[:0], row[1:]...)
+		c.RowID, c.Values = row[0].Int64(), c.Values[:0]
+		for i, f := range fields {
+			c.Values = append(c.Values, f.Stored(row[1+i], format))
+		}
 		if stamps {
 			c.Values = append(c.Values, types.IntValue(t.RowVersion()))
 		}

@@ -35,7 +35,7 @@ func (c *Client) Load(p *Portal) *Load {
 func (l *Load) Add(values []types.Value, rows int) error {
 	c := &l.portal.copied
 	c.rows, c.columns = c.rows+rows, len(values)/rows
-	l.record = raftlog.AppendValues(binary.AppendUvarint(l.record[:0], uint64(rows)), values)
+	l.record = raftlog.AppendRow(binary.AppendUvarint(l.record[:0], uint64(rows)), values)
 	return c.batches.Append(l.record)
 }
 
@@ -69,7 +69,7 @@ func (p *Portal) Copied(take func(values []types.Value, rows int) error) error {
 		}
 		rows, n := binary.Uvarint(record)
 		values := make([]types.Value, int(rows)*p.copied.columns)
-		if _, err := raftlog.DecodeValues(slices.Clone(record[n:]), values); err != nil {
+		if _, err := raftlog.DecodeRow(slices.Clone(record[n:]), values); err != nil {
 			return err
 		}
 		if err := take(values, int(rows)); err != nil {

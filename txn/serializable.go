@@ -204,7 +204,7 @@ func newWitness() *witness {
 }
 
 func (w *witness) see(values []types.Value) {
-	w.record, w.shown = raftlog.AppendValues(append(w.record[:0], 0), values), true
+	w.record, w.shown = raftlog.AppendRow(append(w.record[:0], 0), values), true
 	w.hash.Write(w.record)
 }
 

@@ -134,6 +134,9 @@ func (b *Analyzer) checkCast(source, target types.OID, pos int) {
 
 // coerceTypmod applies the length coercion of x's type, as coerce_type_typmod.
 func (b *Analyzer) coerceTypmod(x tree.Expr, typmod int32, ctx typeconv.Context, pos int) tree.Expr {
+	if ctx == typeconv.Assignment && x.Mod() >= 0 && types.StoresBlanks(x.Type(), typmod) { // The value has to know its blanks from now on.
+		return &tree.Cast{Base: tree.Typed(x.Type(), typmod, x.Position()), X: x, Implicit: true}
+	}
 	if typmod < 0 || x.Mod() == typmod {
 		return x
 	}

@@ -22,7 +22,7 @@ type Modifier struct {
 
 // Assign makes x what the column stores (transformAssignedExpr).
 func (a *Analyzer) Assign(x tree.Expr, c *catalog.Column, pos int) tree.Expr {
-	if x.Type() == c.Type && c.Typmod < 0 {
+	if x.Type() == c.Type && c.Typmod < 0 && !tree.IsFilled(x) {
 		return x
 	}
 	a.inferDomain(x, c.Domain)

@@ -123,7 +123,7 @@ func (e *Env) joined(first, second types.Packed) (v types.Value, ok bool, err er
 	if !ok {
 		return v, false, nil
 	}
-	return e.blob(b), true, e.meter.Charge(len(b))
+	return e.zeros(e.blob(b)), true, e.meter.Charge(len(b))
 }
 
 func registerArrayChanges(r *registry) {

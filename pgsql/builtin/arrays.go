@@ -19,8 +19,11 @@ func (e *Env) array(a *types.Array) (types.Value, error) {
 		return types.Value{}, err
 	}
 	e.scratch = types.AppendArray(e.buffer(), a)
-	return types.BlobValue(e.scratch), nil
+	return e.zeros(types.BlobValue(e.scratch)), nil
 }
+
+// zeros is types.Env.Zeros for a new array of any type, whose elements have passed through there.
+func (e *Env) zeros(array types.Value) types.Value { return e.Types.Zeros(types.Float8ArrayOID, array) }
 
 func registerArrays(r *registry) {
 	r.support("array_make", false, func(e *Env, a []types.Value) (types.Value, error) {

@@ -200,7 +200,7 @@ func (e *Env) castArray(from, to types.OID, typmod int32, v types.Value, explici
 		}
 		array.Elems[i] = c.Clone()
 	}
-	return array.Value(), nil
+	return e.zeros(array.Value()), nil
 }
 
 // isVector tells the types that are stored as arrays, and written otherwise.

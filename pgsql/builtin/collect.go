@@ -80,14 +80,14 @@ func (s *arrayAgg) Step(e *Env, a []types.Value) error {
 	return nil
 }
 
-func (s *arrayAgg) Result(*Env) (types.Value, error) {
+func (s *arrayAgg) Result(e *Env) (types.Value, error) {
 	if s.count == 0 {
 		return types.Value{}, nil
 	}
 	n := len(s.body)
 	out := types.AppendArrayEnd(s.body, []types.ArrayDim{{Len: s.count, Lower: 1}})
 	s.body = out[:n]
-	return types.BlobValue(out), nil
+	return e.zeros(types.BlobValue(out)), nil
 }
 
 // arrayAggNested is array_agg of arrays, all of the same dimensions.

@@ -211,5 +211,5 @@ func (f *fold) Result(e *Env) (types.Value, error) {
 		}
 	}
 	list := types.NewArray([]types.Value{f.state})
-	return list.Value(), nil
+	return e.zeros(list.Value()), nil
 }

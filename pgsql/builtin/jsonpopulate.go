@@ -142,5 +142,5 @@ func populateArray(e *Env, f types.RecordField, value []byte) (types.Value, erro
 		}
 		array.Elems, size = append(array.Elems, v), size+len(v.Bytes)
 	}
-	return array.Value(), nil
+	return e.zeros(array.Value()), nil
 }

@@ -288,7 +288,7 @@ type Index struct {
 	Inverted         bool        // Physical is a table (inverted.go)
 	Computed         bool        // its expressions and its predicate are hidden columns (computed.go)
 	StopsEarly       bool        // of a unique one: its expressions mean what they mean in a query (plan/format5.go)
-	Exact            bool        // of a unique or an excluding one: the keys that need it are under a types.Order.ExactCollation
+	Exact            bool        // its keys are under a types.Order.ExactCollation where a constraint needs that, and its columns need not be in their types.KeyForm
 	Constraint       uint32      // the constraint that it backs, 0 none
 	Excludes         []types.OID // of an EXCLUDE constraint: the operator of each key
 	Temporal         byte        // PrimaryKey or Unique where the EXCLUDE constraint was declared as such a key, WITHOUT OVERLAPS

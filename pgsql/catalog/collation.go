@@ -185,12 +185,15 @@ func (c *Catalog) neededCollation(i *Index, n int) string {
 // NeedsExact tells whether an index would take equal keys for different ones without Index.Exact.
 func (c *Catalog) NeedsExact(i *Index) bool {
 	for n := range i.Columns {
-		if c.neededCollation(i, n) != "" {
+		if c.neededCollation(i, n) != "" || !i.Inverted && i.Columns[n].Num != 0 && i.Columns[n].HasKeyForm() {
 			return true
 		}
 	}
 	return false
 }
+
+// HasKeyForm tells whether the index has the types.KeyForm of the values.
+func (k *IndexColumn) HasKeyForm() bool { return types.HasKeyForm(k.Type, k.Typmod) }
 
 // CollationName returns the name of a collation without its schema, or "".
 func (c *Catalog) CollationName(oid uint32) string {

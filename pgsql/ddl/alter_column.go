@@ -424,7 +424,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 		t.fail(-1, pgerr.New(pgerr.DatatypeMismatch, "%s cannot be cast automatically to type %s", what, t.names.TypeText(oid)).WithHint("%s", hint))
 	}
 	t.values[c.Num] = rowValue{s.Items[0].Entry, y}
-	keeps := keepsBytes(y, c.Num) || t.keepsValues(y, c.Num)
+	keeps := (keepsBytes(y, c.Num) || t.keepsValues(y, c.Num)) && types.StoresBlanks(oid, typmod) == types.StoresBlanks(c.Type, c.Typmod)
 	if !t.keepsValues(y, c.Num) || types.ByOID(oid).Len != types.ByOID(c.Type).Len {
 		t.rewrites |= rewritesColumn
 	}

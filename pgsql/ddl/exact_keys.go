@@ -2,7 +2,7 @@ package ddl
 
 import "polyreme/pgsql/catalog"
 
-// This file is about unique indexes with catalog.Index.Exact: those over arrays and rows whose equal values may have other bytes.
+// This file is about indexes with catalog.Index.Exact: those over types whose equal values may have other bytes.
 // An index gets that form when it is made, when one of its columns gets another type, and at REINDEX. Nothing else changes
 // the meaning of an index that an earlier format has made. See docs/decisions/0097.
 

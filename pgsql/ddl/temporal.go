@@ -104,8 +104,8 @@ func (d *Planner) checkPeriodForm(r, ref *catalog.Relation, k *catalog.Constrain
 	} else if k.OnDelete != 'a' {
 		d.failf(-1, pgerr.FeatureNotSupported, "unsupported ON DELETE action for foreign key constraint using PERIOD")
 	}
-	for _, num := range k.RefColumns[:len(k.RefColumns)-1] {
-		if c := ref.ColumnByNum(num); ref.IndexByOID(k.Index).Exact || !d.names.Catalog.Order(c.Type, c.Collation).Deterministic() {
+	for n, num := range k.RefColumns[:len(k.RefColumns)-1] {
+		if c := ref.ColumnByNum(num); d.names.Catalog.KeyMatchOf(k, ref).Exact(n) || !d.names.Catalog.Order(c.Type, c.Collation).Deterministic() {
 			d.fail(-1, pgerr.Unsupported("a foreign key with PERIOD is not supported over column \"%s\" of table \"%s\"", c.Name, r.Name).
 				WithHint("Use a column that is no array or row, and has a deterministic collation."))
 		}

@@ -60,7 +60,7 @@ func (ix *Index) Excluder(trees storage.Snapshot, env *builtin.Env) (x *Excluder
 func (x *Excluder) Stored(values []types.Value) []types.Value {
 	key := make([]types.Value, len(values))
 	for i, n := range x.columns {
-		if key[i] = values[n]; x.index.parts[i].exact && !key[i].IsNull() {
+		if key[i] = x.index.parts[i].order.Form(values[n]); x.index.parts[i].exact && !key[i].IsNull() {
 			key[i] = types.TextBytes(key[i].Bytes)
 		}
 	}

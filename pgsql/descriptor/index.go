@@ -123,7 +123,9 @@ func IndexTree(cat *catalog.Catalog, table *catalog.Relation, def *catalog.Index
 			collation = cmp.Or(cat.ExactCollation(def, n), cat.KeyOrder(column).Collation(column.Type))
 		}
 		key := orderNamed(collation)
-		key.Desc = column.Desc
+		if key.Desc = column.Desc; column.HasKeyForm() {
+			key.FormOf = column.Type
+		}
 		tree.Keys = append(tree.Keys, key)
 	}
 	return tree
@@ -139,6 +141,7 @@ func orderNamed(collation string) storage.Key {
 // AppendKey appends the key of a row as the index stores it, without the rowid. It appends nothing if the predicate leaves the row out.
 // The key may share memory with the row.
 func (ix *Index) AppendKey(key []types.Value, env *builtin.Env, row []types.Value) ([]types.Value, error) {
+	row = ix.Search.Table.Values(row)
 	if ix.predicate != nil {
 		if holds, err := ix.predicate.of(env, row); err != nil || holds.IsNull() || !holds.Bool() {
 			return key, err
@@ -155,7 +158,7 @@ func (ix *Index) AppendKey(key []types.Value, env *builtin.Env, row []types.Valu
 		case part.exact:
 			v = types.TextBytes(v.Bytes)
 		}
-		key = append(key, v)
+		key = append(key, part.order.Form(v))
 	}
 	return key, nil
 }
@@ -187,7 +190,13 @@ func IsPlain(cat *catalog.Catalog, i *catalog.Index) bool {
 
 // IsCopy tells whether the key with a number is stored just as a field of the row is.
 func IsCopy(cat *catalog.Catalog, i *catalog.Index, n int) bool {
-	return (i.Columns[n].Num != 0 || i.Computed) && !(i.NullsNotDistinct && i.Immediate()) && cat.ExactCollation(i, n) == ""
+	key := &i.Columns[n]
+	if i.NullsNotDistinct && i.Immediate() || cat.ExactCollation(i, n) != "" {
+		return false
+	} else if key.Num == 0 {
+		return i.Computed
+	}
+	return !i.Exact || !key.HasKeyForm()
 }
 
 // Entries returns those that the index has for a row, as the log carries them (raftlog.RowChange.Keys). Several terms are sorted.

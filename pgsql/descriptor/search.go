@@ -88,7 +88,10 @@ func (f *ForeignKey) Within(cat *catalog.Catalog, part *catalog.Relation) {
 func newSearch(cat *catalog.Catalog, table *catalog.Relation, columns []int16, terms []Term) *Search {
 	s := &Search{Table: NewTable(table), Terms: slices.Clone(terms)}
 	for i, num := range columns {
-		s.Terms[i].Column = table.ColumnByNum(num)
+		c := table.ColumnByNum(num)
+		if s.Terms[i].Column, s.Terms[i].order.FormOf = c, 0; types.HasKeyForm(c.Type, c.Typmod) {
+			s.Terms[i].order.FormOf = c.Type
+		}
 	}
 	for _, def := range table.Indexes {
 		if !IsOrdered(def) || def.Invalid || !s.implies(def.Where) {
@@ -176,6 +179,9 @@ func (s *Search) KeyOf(values []types.Value) []types.Value {
 		if t := &s.Terms[i]; t.casts() && !values[i].IsNull() {
 			values = slices.Clone(values)
 			values[i] = t.cast(values[i])
+		} else if t.order.FormOf != 0 {
+			values = slices.Clone(values)
+			values[i] = t.order.Form(values[i])
 		}
 	}
 	return values
@@ -184,6 +190,8 @@ func (s *Search) KeyOf(values []types.Value) []types.Value {
 func (t *Term) stored(v types.Value) types.Value {
 	if t.exact && !v.IsNull() {
 		return types.TextBytes(v.Bytes)
+	} else if v.Kind == types.Blob { // The key of a parent comes from the executor.
+		return t.order.Form(v)
 	}
 	return v
 }

@@ -11,6 +11,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/types"
+	"polyreme/raftlog"
 )
 
 // None stands for a field that a table lacks.
@@ -32,6 +33,9 @@ type Table struct {
 	Version int
 	// Indexes are those that AddIndex has described.
 	Indexes []*Index
+
+	// blanks tells that one of the fields has that mark.
+	blanks bool
 }
 
 // Field is one value of a stored row.
@@ -42,17 +46,42 @@ type Field struct {
 	Key bool
 	// Refers tells that the field is a column of one of the table's own foreign keys.
 	Refers bool
+
+	oid types.OID
+	// blanks is types.StoresBlanks. onlyKeyForm tells that apply compares or copies the bytes of a type with a types.KeyForm.
+	blanks, onlyKeyForm bool
+}
+
+// Stored returns what the field stores for a value of the executor. A stored value may be given again.
+func (f *Field) Stored(v types.Value, format raftlog.Version) types.Value {
+	switch {
+	case f.onlyKeyForm || !format.Has(raftlog.KeyForms):
+		return types.KeyForm(f.oid, v)
+	case f.blanks:
+		return types.JoinBlanks(v)
+	}
+	return v
+}
+
+// Value is the inverse of Stored.
+func (f *Field) Value(stored types.Value) types.Value {
+	if f.blanks {
+		return types.SplitBlanks(stored)
+	}
+	return stored
 }
 
 // NewTable describes a table, without its indexes.
 func NewTable(r *catalog.Relation) *Table {
 	t := &Table{Relation: r, Tree: &storage.Tree{Name: r.Physical}, Version: None}
 	for _, c := range r.LiveColumns() {
-		t.Fields = append(t.Fields, Field{Name: c.Physical, Key: isKey(r, c.Num), Refers: refers(r, c.Num)})
+		f := Field{Name: c.Physical, Key: isKey(r, c.Num), Refers: refers(r, c.Num), oid: c.Type, blanks: types.StoresBlanks(c.Type, c.Typmod)}
+		f.onlyKeyForm = types.HasKeyForm(c.Type, c.Typmod) && (f.Refers || isCopied(r, c.Num))
+		t.Fields, t.blanks = append(t.Fields, f), t.blanks || f.blanks
 	}
 	t.Columns, t.RowID = len(t.Fields), t.field(r.RowID)
 	for _, h := range r.HiddenColumns() {
-		t.Fields = append(t.Fields, Field{Name: h.Physical})
+		t.Fields = append(t.Fields, Field{Name: h.Physical, oid: h.Type, onlyKeyForm: types.HasSignedZeros(h.Type)})
 	}
 	if r.Versioned {
 		t.Version = len(t.Fields)
@@ -78,6 +107,21 @@ func AppendOthers[T any](dst []T, t *Table, fields []T) []T {
 	return append(append(dst, fields[:max(t.RowID, 0)]...), fields[t.RowID+1:]...)
 }
 
+// Values returns the first fields of a stored row as the executor has them. Mostly that is the same slice.
+func (t *Table) Values(stored []types.Value) []types.Value {
+	if !t.blanks {
+		return stored
+	}
+	values := slices.Clone(stored)
+	for i := range t.Columns {
+		values[i] = t.Fields[i].Value(values[i])
+	}
+	return values
+}
+
+// Field returns the one with a name, which the table must have.
+func (t *Table) Field(name string) *Field { return &t.Fields[t.field(name)] }
+
 // field returns the number of the field with a name, or None.
 func (t *Table) field(name string) int {
 	return slices.IndexFunc(t.Fields, func(f Field) bool { return f.Name == name })
@@ -87,6 +131,11 @@ func isKey(r *catalog.Relation, column int16) bool {
 	return slices.ContainsFunc(r.Indexes, func(i *catalog.Index) bool {
 		return i.Unique && i.Where == "" && !i.HasColumn(0) && i.HasColumn(column)
 	})
+}
+
+// isCopied tells whether a column is a key of an index that is no exact one. For a type with a key form, an earlier release has made that index.
+func isCopied(r *catalog.Relation, column int16) bool {
+	return slices.ContainsFunc(r.Indexes, func(i *catalog.Index) bool { return IsOrdered(i) && !i.Exact && i.HasColumn(column) })
 }
 
 func refers(r *catalog.Relation, column int16) bool {

@@ -102,8 +102,11 @@ func (c *rangeCursor) valuesOf(n int) []types.Value {
 	if !equal.Null {
 		values = slices.DeleteFunc(values, types.Value.IsNull)
 	}
+	key := c.keyNumber(n)
+	for i := 0; key.FormOf != 0 && i < len(values); i++ {
+		values[i] = key.Form(values[i])
+	}
 	if len(values) > 1 {
-		key := c.keyNumber(n)
 		slices.SortFunc(values, func(a, b types.Value) int {
 			c.r.Charge(rowWork)
 			return key.Order(&a, &b)
@@ -147,7 +150,7 @@ func (c *rangeCursor) edgeOf(b *KeyBound) edge {
 			c.over = c.over || i == 0
 			break
 		}
-		c.bounds = append(c.bounds, *v)
+		c.bounds = append(c.bounds, c.keyNumber(len(c.Equal)+i).Form(*v))
 	}
 	if len(c.bounds) == from {
 		return edge{}

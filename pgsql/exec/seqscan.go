@@ -33,7 +33,7 @@ func selectFrom(cursor storage.Cursor, columns []storage.Column) storage.Reader 
 	if len(columns) == 0 {
 		return nil
 	}
-	reader, err := cursor.Select(columns)
+	reader, err := storage.Select(cursor, columns)
 	expr.Check(err)
 	return reader
 }

@@ -80,7 +80,7 @@ func (a planner) search(r *tree.Entry, where tree.Expr, fields []string) *Search
 		}
 		for _, plain := range restrictions(r, x) {
 			column := r.Relation.Column(plain.column)
-			if column.IsVirtual() {
+			if column.IsVirtual() || types.HasKeyForm(column.Type, column.Typmod) {
 				continue
 			}
 			term := searchTerm{Comparison: raftlog.Comparison{Field: column.Physical, Operator: plain.op, Collation: plain.order.Collation(column.Type)}}

@@ -82,7 +82,7 @@ func (s *scan) indexOf(p *planner, def *catalog.Index, rowid indexKey) *index {
 		}
 		stored := s.table.ColumnByNum(column.Num)
 		if slot := s.slotOf(s.table, stored); slot != expr.Discard && exact == "" {
-			if key.xs, key.notNull = []*expr.Expr{expr.ColumnAt(slot, column.Type)}, stored.NotNull && !s.oldNulls; !key.marksNulls {
+			if key.xs, key.notNull = []*expr.Expr{expr.ColumnAt(slot, column.Type)}, stored.NotNull && !s.oldNulls; !key.marksNulls && key.FormOf == 0 {
 				ix.covers = ix.covers.Union(key.xs[0].Reads())
 			}
 		}

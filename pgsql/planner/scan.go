@@ -11,6 +11,7 @@ import (
 	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/planner/distribution"
 	"polyreme/pgsql/tree"
+	"polyreme/pgsql/types"
 )
 
 // tableEntry is a table in FROM. Its columns have consecutive slots, which all its partitions and children share.
@@ -178,11 +179,11 @@ func (c *scanCosting) reading(s *step, filter []*expr.Expr, need expr.Slots) exe
 // stored returns the columns of the table for some slots.
 func (s *scan) stored(slots expr.Slots) (columns []storage.Column) {
 	for slot := range slots.All() {
-		name := s.Columns[slot-s.first].Physical
+		c := storage.Column{Name: s.Columns[slot-s.first].Physical, Slot: int(slot)}
 		if column := s.columnOf(s.table, slot); column != nil {
-			name = column.Physical
+			c.Name, c.Blanks = column.Physical, types.StoresBlanks(column.Type, column.Typmod)
 		}
-		columns = append(columns, storage.Column{Name: name, Slot: int(slot)})
+		columns = append(columns, c)
 	}
 	return columns
 }

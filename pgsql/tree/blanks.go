@@ -33,14 +33,7 @@ func MatchesBlanks(op *builtin.Operator) bool {
 func IsFilled(x Expr) bool { return x.Type() == types.BpcharOID && FilledTo(x) >= 0 }
 
 // HasOwnBlanks tells whether x is of type character without a length, so that only its values can know their blanks.
-// Those that a table has stored know of none.
-func HasOwnBlanks(x Expr) bool {
-	if x.Type() != types.BpcharOID || x.Mod() >= 0 {
-		return false
-	}
-	v, isVar := x.(*Var)
-	return !isVar || v.Entry.Kind != RelationEntry
-}
+func HasOwnBlanks(x Expr) bool { return types.StoresBlanks(x.Type(), x.Mod()) }
 
 // FilledTo returns the type modifier by which a value of char(n), or those in an array, are
 // filled up, -1 if they are not. It is that of the type, or where an expression gives a value of

@@ -20,7 +20,7 @@ import (
 //	  0x18         zero
 //	  0x19..0x20   positive integer of 1..8 bytes: the low bytes, big-endian
 //	  0x28         float: 8 bytes of IEEE 754, big-endian; all bits flipped
-//	               where negative, else the sign bit flipped; -0 is kept as 0
+//	               where negative, else the sign bit flipped
 //	  0x30         text: its bytes, 0x00 as 0x00 0xff; then 0x00 0x00
 //	  0x38         blob: as text
 //	  0xff         NULL, after all values
@@ -30,7 +30,7 @@ import (
 //	4 bytes each   lower bound of each, big-endian, sign bit flipped
 //
 // Elements whose storage form compares by a collation (numeric, interval,
-// jsonb) are ordered here by their bytes: CompareArrays is exact.
+// jsonb) are ordered here by their bytes, and -0 is before 0: CompareArrays is exact.
 const (
 	arrayEnd     = 0x00
 	arrayZero    = 0x18
@@ -114,11 +114,7 @@ func AppendArrayElem(dst []byte, v Value) []byte {
 		return appendArrayInt(dst, v.Int64())
 	case Float:
 		dst = append(dst, arrayFloat)
-		f := v.Float64()
-		if f == 0 {
-			f = 0 // -0 equals 0
-		}
-		b := math.Float64bits(f)
+		b := math.Float64bits(v.Float64())
 		if b>>63 != 0 {
 			b = ^b
 		} else {
@@ -359,7 +355,7 @@ func arrayDims(blob []byte, into []ArrayDim) ([]ArrayDim, error) {
 // CompareArrays orders two stored arrays with elements of type elem as
 // PostgreSQL does, exactly for every element type.
 func CompareArrays(elem OID, a, b []byte) int {
-	if Collation(elem) == "" || bytes.Equal(a, b) {
+	if Collation(elem) == "" && !isFloat(StoredAs(elem)) && !HasSignedZeros(elem) || bytes.Equal(a, b) {
 		return bytes.Compare(a, b)
 	}
 	ra, rb := ReadArray(a), ReadArray(b)

@@ -6,8 +6,27 @@ import (
 )
 
 // The trailing blanks of a value of type character do not count in comparisons, so its Bytes never have them. Where the type has a
-// length, as char(5) does, that length tells how many there are. Where it has none, the value itself has their number. Tables,
-// arrays, rows and the log keep only the Bytes.
+// length, as char(5) does, that length tells how many there are. Where it has none, the value itself has their number. A column of
+// such a type stores the blanks as a part of the text. Arrays and rows keep only the Bytes.
+
+// StoresBlanks tells whether a type is character without a length.
+func StoresBlanks(oid OID, typmod int32) bool { return oid == BpcharOID && typmod < 0 }
+
+// JoinBlanks returns what a column of that type stores for a value, which may be NULL.
+func JoinBlanks(v Value) Value {
+	if v.Blanks() == 0 {
+		return v
+	}
+	return TextBytes(bpcharEncoder(-1)(nil, v, nil))
+}
+
+// SplitBlanks is the inverse of JoinBlanks.
+func SplitBlanks(stored Value) Value {
+	if stored.Kind != Text {
+		return stored
+	}
+	return BlankPadded(stored.Bytes)
+}
 
 // Blanks returns how many blanks follow the Bytes of a value of type character without a length.
 func (v Value) Blanks() int {

@@ -94,6 +94,7 @@ func Cast(from, to OID, typmod int32, v Value, explicit bool, env *Env) (Value, 
 		if v, err = convert(from, to, typmod, v, env); err != nil {
 			return Value{}, err
 		}
+		v = env.Zeros(to, v)
 	}
 	if typmod < 0 || v.IsNull() {
 		return v, nil

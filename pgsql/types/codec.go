@@ -12,7 +12,8 @@ func ParseText(oid OID, typmod int32, text []byte, env *Env) (Value, error) {
 	if t == nil || t.input == nil {
 		return Value{}, unsupportedType(oid)
 	}
-	return t.input(typmod, text, env)
+	v, err := t.input(typmod, text, env)
+	return env.Zeros(oid, v), err
 }
 
 func unsupportedType(oid OID) error {

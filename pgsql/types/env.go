@@ -82,6 +82,8 @@ type Env struct {
 
 	// OldInput tells whether input has to refuse the forms that PostgreSQL 16 and later have added. Where it is nil, they are accepted.
 	OldInput func() bool
+	// UnsignedZeros is set in apply, which computes values only for the entries of earlier formats (Zeros).
+	UnsignedZeros bool
 	// Level returns that of the database. Where it is nil, the level is 15. It may have to read the catalog, so only odd values ask.
 	Level func() level.Level
 }

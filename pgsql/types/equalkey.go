@@ -48,7 +48,7 @@ func AppendEqualKey(dst []byte, oid OID, v Value) []byte {
 		}
 		return dst
 	}
-	return AppendTagged(dst, v)
+	return AppendTagged(dst, UnsignZeros(oid, v))
 }
 
 // appendWithoutScales appends a text without the zeros at the ends of its decimal fractions, and without signs.

@@ -27,6 +27,8 @@ type Definition struct {
 	// Collation is the name by which SQLite's schema has the comparison Compare of stored texts.
 	Collation string
 	Compare   func(a, b []byte) int
+	// UnsignZeros returns a copy of a stored value with 0 for each -0. A type that has it needs Compare, but no Collation.
+	UnsignZeros func([]byte) []byte
 	// EqualKey appends bytes that are the same for all values which that comparison takes for equal. It may be nil.
 	EqualKey func(dst []byte, v Value) []byte
 	// Hashed appends the bytes that PostgreSQL's hash function of the type reads. It is nil if there is none.

@@ -43,7 +43,7 @@ func (r *run) add(l *list, e event) error {
 		number, l.kinds = len(l.kinds), append(l.kinds, e.eventKind)
 	}
 	head := [headValues]types.Value{types.IntValue(int64(number)), types.IntValue(int64(len(e.frame)))}
-	l.record = raftlog.AppendValues(raftlog.AppendValues(l.record[:0], head[:]), e.frame)
+	l.record = raftlog.AppendRow(raftlog.AppendValues(l.record[:0], head[:]), e.frame)
 	return l.rest.Append(l.record)
 }
 
@@ -83,7 +83,7 @@ func (l *list) read(from *spill.Reader) (e event, err error) {
 	e.eventKind = l.kinds[head[headKind].Int64()]
 	if slots := head[headSlots].Int64(); slots > 0 {
 		e.frame = make(frame, slots)
-		_, err = raftlog.DecodeValues(record, e.frame)
+		_, err = raftlog.DecodeRow(record, e.frame)
 	}
 	return e, err
 }

@@ -212,12 +212,12 @@ func (r *run) leave(d deferred.Duty, e event, fulfil func(context.Context, []eve
 		events := make([]event, len(frames))
 		for i := range events {
 			events[i] = event{eventKind: eventKind{RowChange: d.Of}, frame: make(frame, slots)}
-			if _, err := raftlog.DecodeValues(frames[i], events[i].frame); err != nil {
+			if _, err := raftlog.DecodeRow(frames[i], events[i].frame); err != nil {
 				return err
 			}
 		}
 		return fulfil(ctx, events)
-	}, raftlog.AppendValues(nil, e.frame))
+	}, raftlog.AppendRow(nil, e.frame))
 }
 
 // beforeRow fires the BEFORE ROW or INSTEAD OF triggers. Each may change the new row, or say that

@@ -31,6 +31,7 @@ func Settings(env *builtin.Env, entry []raftlog.Setting) error {
 		}
 	}
 	env.SetTypes(state.Env)
+	env.Types.UnsignedZeros = true
 	env.Session = Session(state)
 	return nil
 }
@@ -176,7 +177,9 @@ func Catalog(env *builtin.Env, current func() *catalog.Catalog) *catalog.Functio
 // Equip has the functions of env know a catalog and the default settings, which is all that the keys of indexes may depend on.
 func Equip(env *builtin.Env, cat *catalog.Catalog) error {
 	env.Catalog = Catalog(env, func() *catalog.Catalog { return cat })
-	return Settings(env, nil)
+	err := Settings(env, nil)
+	env.Types.UnsignedZeros = false
+	return err
 }
 
 // UserPath is search_path with "$user" replaced.

@@ -130,7 +130,7 @@ func (s *Chains) Newest(i int, rows *Versions) (v exec.Version, differs bool, er
 	if v.RowID = c.place; is == nil || err != nil {
 		return v, true, err
 	}
-	v.Values = types.CloneRow(is)
+	v.Values = types.CloneRow(table.Values(is))
 	was, err := table.found.Fetch(c.Key.Row)
 	same := slices.EqualFunc(was, is, types.Value.Identical) || c.Mode == locks.ForKeyShare && sameKeys(table.Table, was, is)
 	return v, !same, err

@@ -152,7 +152,7 @@ func (b *Batch) meet(u *uniqueIndex) (*Rival, error) {
 	if stored == nil || err != nil {
 		return nil, cmp.Or(err, errStaleKey(b.Table))
 	}
-	rival.Columns = types.CloneRow(stored[:b.Table.Columns])
+	rival.Columns = types.CloneRow(b.Table.Values(stored[:b.Table.Columns]))
 	if b.Table.Version != descriptor.None {
 		rival.Version = stored[b.Table.Version]
 	}
@@ -169,6 +169,11 @@ func (b *Batch) fieldsOf(row Row) []types.Value {
 	copy(fields[b.Table.Columns:], row.Hidden)
 	if b.Table.Version != descriptor.None {
 		fields[b.Table.Version] = types.IntValue(b.round.writer.Version)
+	}
+	for i := range fields {
+		if fields[i].Kind >= types.Text {
+			fields[i] = b.Table.Fields[i].Stored(fields[i], b.round.writer.Format)
+		}
 	}
 	return fields
 }
@@ -223,7 +228,7 @@ func (b *Batch) stored(row Row) ([]types.Value, error) {
 		return nil, cmp.Or(err, ErrModified)
 	}
 	for i := range row.Old {
-		if b.hasValue(row, i) && !row.Old[i].Identical(stored[i]) {
+		if b.hasValue(row, i) && !row.Old[i].Identical(b.Table.Fields[i].Value(stored[i])) {
 			return nil, ErrModified
 		}
 	}

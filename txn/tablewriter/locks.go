@@ -29,6 +29,9 @@ func KeyHash(cat *catalog.Catalog, ix *catalog.Index, values []types.Value) int6
 			encoded = types.AppendEqualKey(encoded, key.Type, cat.KeyOrder(key).Canonical(key.Type, types.BlobValue(v.Bytes)))
 			continue
 		}
+		if key.HasKeyForm() {
+			v = types.KeyForm(key.Type, v)
+		}
 		if key.Collation >= catalog.FirstUserOID && v.Kind == types.Text { // only those can be nondeterministic
 			v = cat.KeyOrder(key).Canonical(key.Type, v)
 		}

@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/types"
+	"polyreme/raftlog"
 )
 
 // The conflicts with other transactions and statements.
@@ -68,6 +69,8 @@ type Writer struct {
 	Env *builtin.Env
 	// Version is the xmin of the rows that the transaction writes.
 	Version int64
+	// Format is that of the log.
+	Format raftlog.Version
 	// OneSnapshot tells that the transaction is above READ COMMITTED.
 	OneSnapshot bool
 }
@@ -133,7 +136,7 @@ func (w *Writer) Fetch(ctx context.Context, table *descriptor.Table, place int64
 	err = w.Host.Read(ctx, nil, func(s State) error {
 		row, err := (&reader{source: s.Own}).row(table, place)
 		if row != nil {
-			columns = types.CloneRow(row[:table.Columns])
+			columns = types.CloneRow(table.Values(row[:table.Columns]))
 		}
 		return err
 	})

@@ -26,8 +26,9 @@ INSERT INTO app.scalars VALUES
    repeat('long ', 3000), '0123456789', 'abcde', 'Z', 'z', '\x5c', 'ffffffff-ffff-ffff-ffff-ffffffffffff', 'infinity', '00:00', '23:59:59+00',
    '0001-01-01', '2000-01-01', '1900-01-01 00:00+00', '30 days', '"text"', '1e3', 0, 'pg_proc', 'jsonb', 'version');
 INSERT INTO app.scalars (id) VALUES (4);
+-- Adding 0 turns -0 into 0, as the releases up to 0.3 do in an array by themselves.
 CREATE TABLE app.arrays AS
-  SELECT id, ARRAY[i2, NULL] i2, ARRAY[[id, 1], [2, 3]] i4, ARRAY[i8] i8, ARRAY[f4] f4, ARRAY[f8] f8, ARRAY[n, n2] n, ARRAY[b] b, ARRAY[left(t, 20)] t,
+  SELECT id, ARRAY[i2, NULL] i2, ARRAY[[id, 1], [2, 3]] i4, ARRAY[i8] i8, ARRAY[f4 + 0::real] f4, ARRAY[f8] f8, ARRAY[n, n2] n, ARRAY[b] b, ARRAY[left(t, 20)] t,
     ARRAY[nm] nm, ARRAY[ch] ch, ARRAY[by] by, ARRAY[u] u, ARRAY[d] d, ARRAY[tm] tm, ARRAY[tz] tz, ARRAY[ts] ts,
     ARRAY[tstz] tstz, ARRAY[iv] iv, ARRAY[j] j, ARRAY[jb] jb, ARRAY[o] o, ARRAY[rt] rt, '[0:1]={1,2}'::int[] bounds, '{}'::text[] nothing
   FROM app.scalars;

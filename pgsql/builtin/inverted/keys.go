@@ -82,7 +82,7 @@ func elements(prefix string, elem types.OID, array types.Value, meter *types.Met
 		case collation == types.CaselessCollation:
 			key = types.AppendLower(key, v.Bytes)
 		case collation == "": // with others, values may be equal that look different
-			key = append(key, v.Bytes...)
+			key = append(key, types.UnsignZeros(elem, v).Bytes...)
 		}
 		keys = append(keys, string(key))
 	}

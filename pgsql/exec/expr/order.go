@@ -29,6 +29,8 @@ func OrderOf(oid types.OID, texts types.Order) Order {
 	case texts.ByKeys(oid) || types.ByElements(oid):
 		o.Collation = "by elements" // no index has that name
 		o.compare = func(a, b []byte) int { return texts.Compare(oid, types.BlobValue(a), types.BlobValue(b)) }
+	case types.HasSignedZeros(oid): // An index has their key forms, in the order of the bytes.
+		o.compare = func(a, b []byte) int { return types.Compare(oid, types.BlobValue(a), types.BlobValue(b)) }
 	case o.Collation != "":
 		o.compare = builtin.CollationNamed(o.Collation)
 	}

@@ -71,3 +71,25 @@ func (r *Rows) Each(take func(rowid int64, row []types.Value) error) error {
 	}
 	return err
 }
+
+// Select is Cursor.Select with regard to Column.Blanks.
+func Select(c Cursor, columns []Column) (Reader, error) {
+	reader, err := c.Select(columns)
+	for _, column := range columns {
+		if column.Blanks {
+			reader = blanksReader{reader, column.Slot}
+		}
+	}
+	return reader, err
+}
+
+type blanksReader struct {
+	Reader
+	slot int
+}
+
+func (r blanksReader) Read(slots []types.Value) error {
+	err := r.Reader.Read(slots)
+	slots[r.slot] = types.SplitBlanks(slots[r.slot])
+	return err
+}

@@ -35,6 +35,16 @@ type Key struct {
 	Collation string
 	Compare   func(a, b []byte) int
 	Desc      bool
+	// FormOf is the type of the key if the index has its values in their types.KeyForm, and else 0.
+	FormOf types.OID
+}
+
+// Form returns a value as the index has it.
+func (k *Key) Form(v types.Value) types.Value {
+	if k.FormOf == 0 {
+		return v
+	}
+	return types.KeyForm(k.FormOf, v)
 }
 
 // Order compares two values of the key as the index sorts them.
@@ -101,6 +111,8 @@ const RowID = "rowid"
 type Column struct {
 	Name string
 	Slot int
+	// Blanks asks the function Select for types.SplitBlanks of the stored value.
+	Blanks bool
 }
 
 // Reader reads columns of the entry at its cursor.

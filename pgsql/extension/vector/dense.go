@@ -2,6 +2,7 @@ package vector
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"math"
 
@@ -36,6 +37,7 @@ func (d dense) definition() types.Definition {
 	}
 	return types.Definition{
 		Input: d.input, Receive: d.receive, Output: d.output, Send: d.send, Class: "BLOB", Size: d.size(d.dims),
+		Compare: d.compare, UnsignZeros: d.unsignZeros,
 		From: from, To: map[types.OID]types.Conversion{types.ArrayOf(types.Float4OID): d.toArray},
 	}
 }
@@ -48,6 +50,27 @@ func (d dense) elements(v []byte) []float32 {
 		elements[i] = d.format.At(v, i)
 	}
 	return elements
+}
+
+func (d dense) compare(a, b []byte) int {
+	for i := range min(d.dims(a), d.dims(b)) {
+		if order := cmp.Compare(d.format.At(a, i), d.format.At(b, i)); order != 0 {
+			return order
+		}
+	}
+	return cmp.Compare(len(a), len(b))
+}
+
+func (d dense) unsignZeros(v []byte) []byte {
+	unsigned := make([]byte, 0, len(v))
+	for i := range d.dims(v) {
+		x := d.format.At(v, i)
+		if x == 0 {
+			x = 0
+		}
+		unsigned = d.format.Append(unsigned, x)
+	}
+	return unsigned
 }
 
 // store makes a value of some elements, whose number the type can have.

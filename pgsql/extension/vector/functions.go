@@ -30,9 +30,18 @@ func charged(f func(a []types.Value) (types.Value, error)) builtin.Scalar {
 	}
 }
 
+// making is charged for a function that computes the elements of a value of a type.
+func making(oid types.OID, f func(a []types.Value) (types.Value, error)) builtin.Scalar {
+	run := charged(f)
+	return func(e *builtin.Env, a []types.Value) (types.Value, error) {
+		v, err := run(e, a)
+		return e.Types.Zeros(oid, v), err
+	}
+}
+
 // registerFormats implements the functions by which a query may ask for the formats of a type.
 func registerFormats(r builtin.Registry, oid types.OID, name string) {
-	r.Scalar(name+"_in(cstring,oid,int4)", charged(func(a []types.Value) (types.Value, error) {
+	r.Scalar(name+"_in(cstring,oid,int4)", making(oid, func(a []types.Value) (types.Value, error) {
 		return types.ParseText(oid, int32(a[2].Int64()), a[0].Bytes, nil)
 	}))
 	r.Scalar(name+"_out("+name+")", charged(func(a []types.Value) (types.Value, error) {
@@ -51,7 +60,7 @@ func (d dense) register(r builtin.Registry, normName string) {
 		return types.IntValue(int64(d.dims(a[0].Bytes))), nil
 	})
 	r.Scalar(normName+one, charged(func(a []types.Value) (types.Value, error) { return types.FloatValue(norm(d.elements(a[0].Bytes))), nil }))
-	r.Scalar("l2_normalize"+one, charged(func(a []types.Value) (types.Value, error) { return d.store(normalized(d.elements(a[0].Bytes))) }))
+	r.Scalar("l2_normalize"+one, making(d.oid, func(a []types.Value) (types.Value, error) { return d.store(normalized(d.elements(a[0].Bytes))) }))
 	r.Scalar("binary_quantize"+one, charged(d.binaryQuantize))
 	r.Scalar("subvector("+d.name+",int4,int4)", d.subvector)
 	r.Scalar(d.name+"_add"+two, d.pairwise(add))
@@ -132,7 +141,7 @@ type arithmetic func(x, y float32) (result float32, nonzero bool)
 func add(x, y float32) (float32, bool) { return x + y, false }
 
 func (d dense) pairwise(f arithmetic) builtin.Scalar {
-	return charged(func(a []types.Value) (types.Value, error) {
+	return making(d.oid, func(a []types.Value) (types.Value, error) {
 		left, right := a[0].Bytes, a[1].Bytes
 		if err := d.checkSame(d.dims(left), d.dims(right)); err != nil {
 			return types.Value{}, err
@@ -188,7 +197,7 @@ func (m *mean) Step(e *builtin.Env, a []types.Value) error {
 	return e.Meter().Charge(workPerByte * len(v))
 }
 
-func (m *mean) Result(*builtin.Env) (types.Value, error) {
+func (m *mean) Result(e *builtin.Env) (types.Value, error) {
 	if m.sums == nil {
 		return types.Value{}, nil
 	}
@@ -196,5 +205,6 @@ func (m *mean) Result(*builtin.Env) (types.Value, error) {
 	for i, sum := range m.sums {
 		elements[i] = float32(sum / m.count)
 	}
-	return m.store(elements)
+	v, err := m.store(elements)
+	return e.Types.Zeros(m.oid, v), err
 }

@@ -8,7 +8,7 @@ import (
 // Format is how the elements of a vector are stored. Its value is the number of bytes of one.
 //
 // An element is an IEEE 754 number in big-endian order. A negative one has all its bits flipped, and any other only its sign.
-// -0 is kept as 0. So the bytes of vectors compare as their elements do, and SQLite needs no collation for them.
+// So the bytes of vectors without -0 compare as their elements do, and an index needs no collation for them.
 type Format uint8
 
 // The formats.
@@ -43,9 +43,6 @@ func (f Format) Round(x float32) float32 {
 
 // Append appends an element that Round leaves as it is.
 func (f Format) Append(v []byte, x float32) []byte {
-	if x == 0 {
-		x = 0
-	}
 	if f == Half {
 		bits := ToHalf(x)
 		return binary.BigEndian.AppendUint16(v, bits^(uint16(int16(bits)>>15)|halfSign))

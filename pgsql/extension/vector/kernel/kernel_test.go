@@ -85,12 +85,12 @@ func TestHalves(t *testing.T) {
 func TestBytesHaveTheOrderOfElements(t *testing.T) {
 	numbers := []float32{-65504, -1.5, -1, -0x1p-24, float32(math.Copysign(0, -1)), 0, 0x1p-24, 1, 1.5, 65504}
 	for _, f := range []Format{Single, Half} {
-		for _, x := range numbers {
-			if got := f.At(f.Append(nil, x), 0); got != x {
+		for i, x := range numbers {
+			if got := f.At(f.Append(nil, x), 0); math.Float32bits(got) != math.Float32bits(x) {
 				t.Errorf("%g is read as %g from %d bytes", x, got, f)
 			}
-			for _, y := range numbers {
-				if got := bytes.Compare(f.Append(nil, x), f.Append(nil, y)); got != cmp.Compare(x, y) {
+			for j, y := range numbers {
+				if got := bytes.Compare(f.Append(nil, x), f.Append(nil, y)); got != cmp.Compare(i, j) {
 					t.Errorf("%g and %g compare as %d in %d bytes", x, y, got, f)
 				}
 			}
