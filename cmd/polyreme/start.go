@@ -8,11 +8,8 @@ import (
 	"log/slog"
 	"os"
 	"runtime"
-	"runtime/debug"
-	"runtime/metrics"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"time"
 
@@ -39,11 +36,6 @@ Example, three nodes on one machine:
   polyreme start --data n1 --name n1
   polyreme start --data n2 --name n2 --sql-addr 127.0.0.1:5433 --peer-addr 127.0.0.1:7433 --http-addr 127.0.0.1:8433 --join 127.0.0.1:7432
   polyreme start --data n3 --name n3 --sql-addr 127.0.0.1:5434 --peer-addr 127.0.0.1:7434 --http-addr 127.0.0.1:8434 --join 127.0.0.1:7432`
-
-// heapHeadroom is how much the heap of a node may grow between two collections besides
-// what Go lets it, which is as much as is in use: collections of a small heap compete
-// with clients for the processors, and a large one should not grow by a multiple.
-const heapHeadroom = 24 << 20
 
 // starting is what the flags of start say.
 type starting struct {
@@ -121,7 +113,7 @@ func runStart(ctx context.Context, args []string, out io.Writer) error {
 	// Go counts it as in use. It is never written, so the system gives no memory for it.
 	headroom := make([]byte, heapHeadroom)
 	defer runtime.KeepAlive(headroom)
-	defer giveBack()()
+	defer tendMemory()()
 	options := &slog.HandlerOptions{Level: &s.level}
 	if config.Logger = slog.New(slog.NewTextHandler(os.Stderr, options)); s.json {
 		config.Logger = slog.New(slog.NewJSONHandler(os.Stderr, options))
@@ -137,40 +129,6 @@ func keepMonitorAwake() {
 	if err == nil && !strings.Contains(settings, "schedtrace=") && os.Setenv("GODEBUG", strings.TrimPrefix(settings+",schedtrace=2000000000", ",")) == nil {
 		_ = syscall.Exec(program, os.Args, os.Environ())
 	}
-}
-
-// What the process allocates at most in a restPeriod while it is idle.
-const (
-	restPeriod   = 5 * time.Second
-	restBytesMax = 1 << 20
-)
-
-// giveBack returns the memory of the heap that is free to the system whenever the process
-// has become idle: by itself Go keeps as much as the next collection may need. The result
-// ends that.
-func giveBack() (stop func()) {
-	var done sync.WaitGroup
-	quit := make(chan struct{})
-	done.Go(func() {
-		ticker := time.NewTicker(restPeriod)
-		defer ticker.Stop()
-		allocated := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
-		for last, given := uint64(0), false; ; {
-			select {
-			case <-quit:
-				return
-			case <-ticker.C:
-			}
-			metrics.Read(allocated)
-			now := allocated[0].Value.Uint64()
-			idle := now-last < restBytesMax
-			if idle && !given {
-				debug.FreeOSMemory()
-			}
-			last, given = now, idle
-		}
-	})
-	return func() { close(quit); done.Wait() }
 }
 
 // parseSize reads a number of bytes that is given in MB, GB or TB.

@@ -52,7 +52,7 @@ var order = strings.Fields(`
 
 	pgwire/copyfmt pgwire service/subscription service/jobs
 	session/login/provider session/login session/modify session/largeobject session/tablefunc session/walsender session
-	console node/toolchain node sqlitefile migrate cmd/polyreme
+	console node/hugepages node/toolchain node sqlitefile migrate cmd/polyreme
 `)
 
 // doors are the modules that only one room may import.
