@@ -49,11 +49,12 @@ func (s *Store) closeQuietly(conn *sqlite.Conn) {
 
 // Reader leases a connection and pins the state as it is now. It may have to wait (readers.Pool.Lend).
 func (s *Store) Reader(ctx context.Context) (*Reader, error) {
-	r, err := s.Lease(ctx)
+	r := &Reader{store: s}
+	err := s.readers.LendPinned(ctx, &r.Reader)
 	if err != nil {
 		return nil, err
 	}
-	if err := r.Renew(); err != nil {
+	if r.Index, r.Schema, err = s.version(r.Conn); err != nil {
 		r.Release()
 		return nil, fmt.Errorf("pin snapshot: %w", err)
 	}

@@ -41,6 +41,43 @@ func TestReaderSeesOneState(t *testing.T) {
 	}
 }
 
+// A connection keeps its transaction for the next reader, unless that state is an old one.
+func TestKeptStateIsTheNewest(t *testing.T) {
+	m := newMachine(t)
+	counter(m)
+	read := func(want string) *Reader {
+		r, err := m.Reader(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		} else if got := rowsOf(t, r.Conn, "SELECT n FROM t1"); got != want {
+			t.Errorf("a new reader sees %s, want %s", got, want)
+		}
+		return r
+	}
+	all := func(want string) { // It takes each connection of the pool.
+		for range 8 {
+			defer read(want).Release()
+		}
+	}
+	held, anchor, parked := read("0"), read("0"), read("0")
+	anchor.Park()
+	parked.Park()
+	defer anchor.Release()
+	m.must(increment())
+	all("1")
+	if err := parked.Resume(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	parked.Release()
+	held.Release()
+	all("1")
+	last := read("1")
+	conn := last.Conn
+	if last.Release(); !conn.InTransaction() {
+		t.Error("the next statement has to begin a transaction, although nothing was applied")
+	}
+}
+
 func TestReaderWaitsForASlot(t *testing.T) {
 	m := newMachine(t)
 	if err := m.Close(); err != nil {

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 )
 
-// To begin and to end a read transaction is a fifteenth of a select by key. So a connection that is used again while nothing has been
+// To begin and to end a read transaction is a fifteenth of a statement by key. So a connection that is used again while nothing has been
 // applied keeps its own, also while it is idle. The writer and a truncating checkpoint end these before they begin: they hold up neither.
 
 // calm numbers the times in which the file does not change.
@@ -24,6 +24,21 @@ func (p *Pool) LendNewest(ctx context.Context, r *Reader) (err error) {
 	case !r.lease.keeps:
 		own.calm, err = now, own.conn.Rollback()
 	case !own.conn.InTransaction():
+		err = own.conn.BeginRead()
+	}
+	return r.releaseFor(err)
+}
+
+// LendPinned is Lend with a transaction on the newest state.
+func (p *Pool) LendPinned(ctx context.Context, r *Reader) (err error) {
+	if err := p.borrow(ctx, r); err != nil {
+		return err
+	}
+	own, now := r.own, p.calm.now.Load()
+	if r.lease.keeps = now != 0; now == 0 || now != own.calm {
+		own.calm, err = now, own.conn.Rollback()
+	}
+	if err == nil && !own.conn.InTransaction() {
 		err = own.conn.BeginRead()
 	}
 	return r.releaseFor(err)

@@ -36,6 +36,7 @@ func (r *Reader) Park() {
 	}
 	p, own := r.lease.pool, r.own
 	r.parked, r.own, r.Conn, r.Env = &snapshot, nil, nil, nil
+	r.lease.keeps = false // Its next connection may be of a later calm.
 	own.endUse()
 	spare, moored := p.moor(&r.lease, own, snapshot.Lock)
 	if spare != nil {

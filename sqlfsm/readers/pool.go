@@ -211,7 +211,7 @@ func (p *Pool) Finished(l *Lease) (current bool) {
 // giveBack takes a read connection back, and ends its lease.
 func (p *Pool) giveBack(own *connection, l *Lease) {
 	own.endUse()
-	if !l.keeps {
+	if !l.keeps || p.isPaused() {
 		_ = own.conn.Rollback() // A truncation may follow the end of the lease at once. shelve meets an error again.
 	}
 	p.Finished(l)
@@ -304,6 +304,12 @@ func (p *Pool) Pause() <-chan struct{} {
 		p.drained = nil
 	}
 	return drained
+}
+
+func (p *Pool) isPaused() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.gate != nil
 }
 
 // Resume ends a pause.
