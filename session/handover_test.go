@@ -34,7 +34,7 @@ func withHotRow(t *testing.T, test func(h *hotRow, commits bool)) {
 
 func beginHotRow(t *testing.T) *hotRow {
 	c := sqltest.Start(t, 2)
-	c.Nodes[0].Query(`CREATE TABLE stock (id int PRIMARY KEY, n int CHECK (n >= 0), code text UNIQUE); INSERT INTO stock VALUES (1, 100);
+	c.Nodes[0].Query(`CREATE TABLE stock (id int PRIMARY KEY, n int CHECK (n >= 0), code text UNIQUE, note text); INSERT INTO stock VALUES (1, 100);
 		CREATE TABLE orders (id int PRIMARY KEY, n int)`)
 	earlier, first := c.Nodes[0].Connect(), c.Nodes[0].Connect()
 	must(t, earlier, "BEGIN; UPDATE stock SET n = n WHERE id = 1")
@@ -89,23 +89,28 @@ func TestRefusedHeirsCommitLater(t *testing.T) {
 
 func TestHeirSeesOnlyWhatIsCommitted(t *testing.T) {
 	for name, c := range map[string]struct{ atOnce, waits, ifSo, ifNot string }{
-		"a query":             {takeOne, "SELECT n || '/' || (SELECT count(*) FROM orders) FROM stock", "89/1", "99/0"},
-		"a second update":     {takeOne, takeOne + "; COMMIT; SELECT n FROM stock", "88", "98"},
-		"a copy of the row":   {takeOne, "INSERT INTO orders SELECT 2, n FROM stock; COMMIT; SELECT n FROM orders WHERE id = 2", "89", "99"},
-		"a row of the first":  {takeOne, "UPDATE orders SET n = 7 WHERE id = 1; COMMIT; SELECT n FROM orders", "7", ""},
-		"a key of the first":  {takeOne, "INSERT INTO orders VALUES (1, 0)", "ERROR 23505", ""},
-		"an id":               {"SELECT pg_current_xact_id(); " + takeOne, "COMMIT; SELECT n FROM stock", "89", "99"},
-		"a prepared heir":     {takeOne, "PREPARE TRANSACTION 'p'", "", ""},
-		"RETURNING":           {"", takeOne + " RETURNING n", "89", "99"},
-		"FOR UPDATE":          {"", "SELECT n FROM stock WHERE id = 1 FOR UPDATE", "90", "100"},
-		"no row":              {"", "UPDATE stock SET n = 0 WHERE id = 1 AND n >= 95; COMMIT; SELECT n FROM stock", "90", "0"},
-		"a violation":         {"", "UPDATE stock SET n = n - 95 WHERE id = 1; COMMIT; SELECT n FROM stock", "ERROR 23514", "5"},
-		"a new key":           {"", "UPDATE stock SET code = 'x' WHERE id = 1; COMMIT; SELECT n FROM stock", "90", "100"},
-		"a later savepoint":   {takeOne, "SAVEPOINT s; ROLLBACK TO s; COMMIT; SELECT n FROM stock", "89", "99"},
-		"a violation at last": {"UPDATE stock SET n = 95 - n WHERE id = 1", "COMMIT; SELECT n FROM stock", "5", "ERROR 40001"},
-		"a savepoint before":  {"SAVEPOINT s; " + takeOne + "; RELEASE s", "COMMIT; SELECT n FROM stock", "89", "99"},
-		"an undone update":    {"SAVEPOINT s; " + takeOne + "; ROLLBACK TO s", takeOne + " RETURNING n", "89", "99"},
-		"a function":          {"DO $$ BEGIN " + takeOne + "; END $$", "COMMIT; SELECT n FROM stock", "89", "99"},
+		"a query":                      {takeOne, "SELECT n || '/' || (SELECT count(*) FROM orders) FROM stock", "89/1", "99/0"},
+		"a second update":              {takeOne, takeOne + "; COMMIT; SELECT n FROM stock", "88", "98"},
+		"a copy of the row":            {takeOne, "INSERT INTO orders SELECT 2, n FROM stock; COMMIT; SELECT n FROM orders WHERE id = 2", "89", "99"},
+		"a row of the first":           {takeOne, "UPDATE orders SET n = 7 WHERE id = 1; COMMIT; SELECT n FROM orders", "7", ""},
+		"a key of the first":           {takeOne, "INSERT INTO orders VALUES (1, 0)", "ERROR 23505", ""},
+		"an id":                        {"SELECT pg_current_xact_id(); " + takeOne, "COMMIT; SELECT n FROM stock", "89", "99"},
+		"a prepared heir":              {takeOne, "PREPARE TRANSACTION 'p'", "", ""},
+		"RETURNING":                    {"", takeOne + " RETURNING n", "89", "99"},
+		"RETURNING what stays":         {takeOne + " RETURNING id, code; INSERT INTO orders VALUES (2, 1) RETURNING *", "COMMIT; SELECT n FROM stock", "89", "99"},
+		"RETURNING the first's change": {"", "UPDATE stock SET note = 'x' WHERE id = 1 RETURNING n", "90", "100"},
+		"RETURNING a copy":             {"", "UPDATE stock SET note = n WHERE id = 1 RETURNING note", "90", "100"},
+		"RETURNING the row":            {"", takeOne + " RETURNING stock", "(1,89,,)", "(1,99,,)"},
+		"RETURNING the old value":      {"", takeOne + " RETURNING old.n", "90", "100"},
+		"FOR UPDATE":                   {"", "SELECT n FROM stock WHERE id = 1 FOR UPDATE", "90", "100"},
+		"no row":                       {"", "UPDATE stock SET n = 0 WHERE id = 1 AND n >= 95; COMMIT; SELECT n FROM stock", "90", "0"},
+		"a violation":                  {"", "UPDATE stock SET n = n - 95 WHERE id = 1; COMMIT; SELECT n FROM stock", "ERROR 23514", "5"},
+		"a new key":                    {"", "UPDATE stock SET code = 'x' WHERE id = 1; COMMIT; SELECT n FROM stock", "90", "100"},
+		"a later savepoint":            {takeOne, "SAVEPOINT s; ROLLBACK TO s; COMMIT; SELECT n FROM stock", "89", "99"},
+		"a violation at last":          {"UPDATE stock SET n = 95 - n WHERE id = 1", "COMMIT; SELECT n FROM stock", "5", "ERROR 40001"},
+		"a savepoint before":           {"SAVEPOINT s; " + takeOne + "; RELEASE s", "COMMIT; SELECT n FROM stock", "89", "99"},
+		"an undone update":             {"SAVEPOINT s; " + takeOne + "; ROLLBACK TO s", takeOne + " RETURNING n", "89", "99"},
+		"a function":                   {"DO $$ BEGIN " + takeOne + "; END $$", "COMMIT; SELECT n FROM stock", "89", "99"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withHotRow(t, func(h *hotRow, commits bool) {

@@ -23,10 +23,10 @@ import (
 // wait until the entry is applied. It inherits the row: its write buffer assumes the offered values, and the statement runs on these. So the
 // writers of a hot row share a batch of the log.
 //
-// The client must see nothing that is not committed. So an heir is told only that its UPDATE has changed one row, and may go on only with
-// other writes by key that show no values, and with COMMIT. Before any other statement, and before any other outcome of that
-// UPDATE, the transaction waits for the end of the one from which it has inherited (confirm). An UPDATE that is a transaction of its own may
-// have RETURNING, since its client is answered after the commit.
+// The client must see nothing that is not committed. So an heir is told only that its UPDATE has changed one row, and the values of columns that
+// are the same in the committed row. It may go on only with writes by key to other tables, and with COMMIT. Before any other statement, and before any
+// other outcome of that UPDATE, the transaction waits for the end of the one from which it has inherited (confirm). An UPDATE that is a transaction of its
+// own may return any column, since its client is answered after the commit.
 //
 // The heir's entry has the inherited values as its condition. Where the first transaction has failed after all, the heir finds that out
 // by the log's refusal or when it confirms. Its UPDATE then runs again on the true row, and the client notices nothing if that
@@ -49,6 +49,8 @@ type inheritance struct {
 	// update is that statement, and settings are those that it ran under.
 	update   *Portal
 	settings *settings.State
+	// shown are the columns that its client has seen before the commit.
+	shown []string
 	// first and end are the part of the write buffer that has the values and the change. They are equal if that was undone.
 	first, end writebuffer.Seq
 	// ended is a state after the end of the transaction that has offered the values, or 0 while none is known.
@@ -71,14 +73,14 @@ func (h *handOver) takesPart() bool {
 	return !h.tx.oneSnapshot() && !h.tx.changesSchema() && h.tx.writes <= handOverWritesMax
 }
 
-// showsNoValues tells whether a write finds its rows by their keys, and tells its client only their number.
-func showsNoValues(p *plans.Plan) bool { return p.SelfContained && p.GoesByLocks() && p.Result == nil }
+// seesOnlyLocked tells whether a write finds its rows by their keys, and reads no row without its lock.
+func seesOnlyLocked(p *plans.Plan) bool { return p.SelfContained && p.GoesByLocks() }
 
 // mayInherit tells whether an UPDATE by key that is about to run may inherit its row. No query may be open that would see the values, and
 // a transaction that can restart would keep the lock without them.
 func (h *handOver) mayInherit(p *plans.Plan) bool {
 	t := h.tx
-	return h.takesPart() && !t.restarts() && t.current == nil && len(t.open) == 0 && (showsNoValues(p) || t.attempt.isLone()) &&
+	return h.takesPart() && !t.restarts() && t.current == nil && len(t.open) == 0 && (seesOnlyLocked(p) && !p.ReturnsChange || t.attempt.isLone()) &&
 		p.Catalog.RelationByOID(p.Target).Versioned
 }
 
@@ -89,6 +91,9 @@ var errInherited = errors.New("the row was inherited")
 func (h *handOver) inherit(ctx context.Context, p *Portal, look *firstLook) (result raftlog.StatementResult, err error) {
 	t := h.tx
 	from := &inheritance{Inheritance: *look.grant.Inherited, row: look.row, update: &Portal{Plan: p.Plan, Params: types.CloneRow(p.Params)}, settings: t.settings}
+	if !t.attempt.isLone() {
+		from.shown = p.Plan.Returned
+	}
 	before, first := t.changes.Mark(), t.changes.Rows.End()
 	fits, err := h.assume(ctx, from)
 	if fits {
@@ -150,15 +155,27 @@ func (im image) decode(encoded []byte) []types.Value {
 	return values
 }
 
-// assume gives a row the values that were inherited. fits is false, and nothing changes, if the row is missing or would get another unique
-// key or another parent.
+// showsSame tells whether the image has the inherited values in the columns that the client is shown.
+func (im image) showsSame(from *inheritance) bool {
+	if from.shown == nil {
+		return true
+	}
+	was, is := im.decode(im.encoded), im.decode([]byte(from.Values))
+	return was != nil && is != nil && !slices.ContainsFunc(from.shown, func(column string) bool {
+		i := slices.Index(im.columns, column)
+		return i < 0 || !was[i].Identical(is[i])
+	})
+}
+
+// assume gives a row the values that were inherited. fits is false, and nothing changes, if the row is missing, or would get another unique
+// key, another parent or another value that the client is shown.
 func (h *handOver) assume(ctx context.Context, from *inheritance) (fits bool, err error) {
 	if err := h.tx.ensureState(ctx); err != nil {
 		return false, err
 	}
 	stored, err := imageOf(resultset.Source{Reader: h.tx.state.Reader}, from.row)
 	was, is := stored.decode(stored.encoded), stored.decode([]byte(from.Values))
-	if err != nil || was == nil || is == nil {
+	if err != nil || was == nil || is == nil || !stored.showsSame(from) {
 		return false, err
 	}
 	for i, tied := range stored.tied {
@@ -206,7 +223,7 @@ func (c *Client) confirmBefore(ctx context.Context, p *plans.Plan) error {
 	uses := func(from *inheritance) bool {
 		return slices.Contains(p.ReadsRelations, from.row.Relation) || slices.Contains(p.MayWrite, from.row.Relation)
 	}
-	if showsNoValues(p) && t.hot.takesPart() && !slices.ContainsFunc(t.hot.unconfirmed, uses) {
+	if seesOnlyLocked(p) && t.hot.takesPart() && !slices.ContainsFunc(t.hot.unconfirmed, uses) {
 		return nil
 	}
 	return t.hot.confirm(ctx)
@@ -236,6 +253,8 @@ func (h *handOver) confirmRow(ctx context.Context, from *inheritance) error {
 	committed, err := imageOf(resultset.Source{Reader: h.tx.state.Reader}, from.row)
 	if err != nil || string(committed.encoded) == from.Values {
 		return err
+	} else if !committed.showsSame(from) {
+		return rowlocks.ErrUpdated()
 	}
 	return h.updateAgain(ctx, from)
 }

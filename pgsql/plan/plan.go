@@ -168,6 +168,9 @@ type Writing struct {
 	// SelfContained tells that such a write reads no other rows but their parents, and that nothing follows from it: no trigger, no action
 	// of a foreign key, and no call of a function that a schema declares.
 	SelfContained bool
+	// Returned has the stored names of the columns that its RETURNING reads, unless ReturnsChange tells that one of these may get a new value.
+	Returned      []string
+	ReturnsChange bool
 	// Reruns tells that it also has no effect which a rollback would leave. NOTIFY has this too, and so may a query without tables.
 	Reruns      bool
 	ByRowID     bool              // such a write names its one row by a key that is the SQLite rowid

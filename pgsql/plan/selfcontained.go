@@ -37,10 +37,27 @@ func (a planner) describeBounded(st *Statement, q *tree.Query, changes []*RowCha
 		st.Reruns = st.Reruns && !found.Effects.Has(effect.Draws) // A newer version of the row needs a later value.
 		st.ByRowID = rowIDOf(w.Target, q.Where).Known()
 		st.Conditional = len(tree.Conjuncts(q.Where)) > tree.FixedKeyWidth(w.Target, q.Where)
+		st.Returned, st.ReturnsChange = fieldsReturned(q)
 		w.SetsFirst = found.Volatile && a.explained == nil
 	} else if st.Reruns && w.Actions[0].Conflict == nil && !found.Effects.Has(effect.AsksDrawn) {
 		a.findSerial(st, q, changes[0])
 	}
+}
+
+// fieldsReturned gives Writing.Returned and Writing.ReturnsChange.
+func fieldsReturned(q *tree.Query) (fields []string, changed bool) {
+	table := q.Write.Target
+	mayChange := func(x tree.Expr) bool {
+		v, isVar := x.(*tree.Var)
+		if !isVar || v.Entry != table || table.Columns[v.Col].Hidden {
+			return isVar
+		}
+		column := table.Relation.ColumnByNum(table.Columns[v.Col].Num)
+		fields = append(fields, column.Physical)
+		return column.Generated != 0 || slices.ContainsFunc(q.Write.Actions[0].Set, func(set tree.Assignment) bool { return set.Column.Num == column.Num })
+	}
+	changed = slices.ContainsFunc(q.Targets, func(t tree.Target) bool { return tree.HasQuery(t.X) || tree.Contains(t.X, mayChange) })
+	return fields, changed
 }
 
 // hasConsequences tells whether a change needs more than one batch of the table writer, or a check that apply does not repeat.
