@@ -199,6 +199,20 @@ func IsCopy(cat *catalog.Catalog, i *catalog.Index, n int) bool {
 	return !i.Exact || !key.HasKeyForm()
 }
 
+// AsWritten returns a key for an error message, with the values of its row in the place of their key forms. The row may have NULL for any of these.
+func (ix *Index) AsWritten(key, row []types.Value) []types.Value {
+	key, table := slices.Clone(key), ix.Search.Table
+	for n, column := range ix.Definition.Columns {
+		if column.Num == 0 || !column.HasKeyForm() {
+			continue
+		}
+		if i := table.field(table.Relation.ColumnByNum(column.Num).Physical); !row[i].IsNull() {
+			key[n] = table.Fields[i].Value(row[i])
+		}
+	}
+	return key
+}
+
 // Entries returns those that the index has for a row, as the log carries them (raftlog.RowChange.Keys). Several terms are sorted.
 func (ix *Index) Entries(env *builtin.Env, row []types.Value) (entries [][]types.Value, err error) {
 	key, err := ix.AppendKey(nil, env, row)

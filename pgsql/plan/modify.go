@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/ddl"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	queryplanner "polyreme/pgsql/planner"
@@ -75,6 +76,8 @@ type RowChange struct {
 	// ShowsRowID tells that RETURNING reads the ctid of a new row.
 	ShowsRowID bool
 	Unread     []bool // tree.Write.Unread
+	// KeyForms has the fields of all columns if one of them has a types.KeyForm, and is nil otherwise.
+	KeyForms []descriptor.Field
 
 	Find       *Formula // of ON CONFLICT: the row that is in the way of a new one; of a Member: its other columns
 	Generated  *Formula

@@ -8,6 +8,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/ddl"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/extension"
 	"polyreme/pgsql/parse/ast"
@@ -34,6 +35,9 @@ func (p rowPlanner) begin(rel *catalog.Relation, event catalog.TriggerType) *cha
 	c := &RowChange{Relation: rel, Event: event, Columns: rel.LiveColumns(), Upsert: NoPart}
 	c.Hidden = rel.HiddenColumns()
 	c.Slots = c.HiddenSlot(len(c.Hidden))
+	if rel.Stored() && slices.ContainsFunc(c.Columns, func(c *catalog.Column) bool { return types.HasKeyForm(c.Type, c.Typmod) }) {
+		c.KeyForms = descriptor.NewTable(rel).Fields[:len(c.Columns)]
+	}
 	return &changing{rowPlanner: p, RowChange: c}
 }
 

@@ -24,7 +24,7 @@ func (e event) concerns(k *plan.Reference) bool {
 	if row == nil || slices.ContainsFunc(k.Places, func(i int) bool { return row[i].IsNull() }) {
 		return false
 	}
-	return other == nil || slices.ContainsFunc(k.Places, func(i int) bool { return !row[i].Identical(other[i]) })
+	return other == nil || slices.ContainsFunc(k.Places, e.changes)
 }
 
 // key returns the values of a foreign key that the event concerns.

@@ -82,6 +82,22 @@ func (e event) row() (row tablewriter.Row) {
 	return row
 }
 
+// changes tells whether an UPDATE would store other bytes in a column.
+func (e event) changes(i int) bool {
+	old, new, c := e.frame[e.Old(i)], e.frame[e.New(i)], e.Columns[i]
+	return !old.Identical(new) || types.StoresBlanks(c.Type, c.Typmod) && old.Blanks() != new.Blanks()
+}
+
+// isRedundant tells whether the event is an UPDATE that changes no column.
+func (e event) isRedundant() bool {
+	for i, c := range e.Columns {
+		if c.Generated == 0 && e.changes(i) {
+			return false
+		}
+	}
+	return e.Event == catalog.OnUpdate
+}
+
 // clearGenerated makes the generated columns of the new row NULL, as a BEFORE trigger sees them.
 func (e event) clearGenerated() {
 	for i, column := range e.Columns {
@@ -226,7 +242,7 @@ func (r *run) finish(e event) error {
 		}
 		return err
 	}
-	if err := r.compute(e.Generated, e.frame); err != nil {
+	if err := r.computeGenerated(e); err != nil {
 		return err
 	}
 	strays, outside := r.strays(e)
@@ -253,9 +269,24 @@ func (r *run) finish(e event) error {
 	return r.done(e)
 }
 
+// dropUnstored takes from a new row what its table would not keep, so that nothing is computed from that (types.KeyForm).
+func (r *run) dropUnstored(e event) {
+	for i, f := range e.KeyForms {
+		e.frame[e.New(i)] = f.Value(f.Stored(e.frame[e.New(i)], r.tx.Format()))
+	}
+}
+
+// computeGenerated makes a new row what its table will store.
+func (r *run) computeGenerated(e event) error {
+	r.dropUnstored(e)
+	err := r.compute(e.Generated, e.frame)
+	r.dropUnstored(e)
+	return err
+}
+
 // generate completes a new row, and tests it against the policies.
 func (r *run) generate(e event) error {
-	if err := r.compute(e.Generated, e.frame); err != nil {
+	if err := r.computeGenerated(e); err != nil {
 		return err
 	}
 	return r.checkRow(e.up(), plan.WhenComputed)

@@ -235,7 +235,7 @@ func (r *run) beforeRow(e event) (goesOn bool, err error) {
 		case t.Assigns != nil:
 			err = r.compute(t.Assigns, e.frame)
 		case t.Function == catalog.SuppressRedundantUpdates:
-			if slices.EqualFunc(row.Old, row.New, types.Value.Identical) {
+			if e.isRedundant() {
 				return false, nil
 			}
 		default:

@@ -129,7 +129,7 @@ func (b *Batch) refuse(c *Change, index int) error {
 	}
 	u := &b.unique[index]
 	if u.inBatch {
-		return &Duplicate{Index: u.Definition, Key: u.key}
+		return &Duplicate{Index: u.Definition, Key: u.AsWritten(u.key, c.New)}
 	}
 	if b.isShared(*u.stored) { // Another transaction may be about to delete that row.
 		b.obstacle = []locks.Item{locks.OnRow(b.Table.Relation.OID, u.stored.place, locks.AwaitChange)}
@@ -137,5 +137,5 @@ func (b *Batch) refuse(c *Change, index int) error {
 	if u.stored.unseen && u.arbiter && !c.Found {
 		return ErrUpdated
 	}
-	return &Duplicate{Index: u.Definition, Key: u.key, Unseen: u.stored.unseen}
+	return &Duplicate{Index: u.Definition, Key: u.AsWritten(u.key, c.New), Unseen: u.stored.unseen}
 }

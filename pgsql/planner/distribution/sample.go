@@ -26,6 +26,8 @@ func (s *Sample) Add(v types.Value, size int) {
 	case size > ValueBytesMax:
 	case v.IsNull():
 		s.nulls++
+	case s.Type == types.BpcharOID:
+		s.values = append(s.values, types.KeyForm(s.Type, v).Clone())
 	default:
 		s.values = append(s.values, v.Clone())
 	}
