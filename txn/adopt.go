@@ -23,7 +23,7 @@ import (
 // What the snapshot lacks for that is in a write buffer of its own, which lies between the snapshot and the changes of the transaction. The log
 // never gets it, and it ends with the snapshot.
 
-// adoption is how a transaction sees its one state.
+// adoption is how a transaction sees its one state, and a STABLE function that of its query (pinned.go).
 type adoption struct {
 	// adopted has the tables and columns that others have made since, and the rows that are gone (obstacles.go). It is nil before the first.
 	adopted *writebuffer.Buffer
@@ -37,18 +37,17 @@ type adoption struct {
 	tooNew []*writebuffer.Table
 }
 
-// adopting returns adoption.adopted of the transaction's state.
-func (k *keptSnapshot) adopting() *writebuffer.Buffer {
-	t := k.tx
-	if t.state.adopted == nil {
-		t.state.adopted = t.newBuffer(false)
+// adopting returns adoption.adopted of a state.
+func (t *Transaction) adopting(s *state) *writebuffer.Buffer {
+	if s.adopted == nil {
+		s.adopted = t.newBuffer(false)
 	}
-	return t.state.adopted
+	return s.adopted
 }
 
-// schema returns the schema of the one state of the transaction.
-func (k *keptSnapshot) schema() plans.Snapshot {
-	return plans.Snapshot{Catalog: k.tx.state.catalog, Emptied: k.tx.state.emptied, Computed: k.tx.state.computed}
+// schema returns what a newer plan has to know of the state.
+func (s *state) schema() plans.Snapshot {
+	return plans.Snapshot{Catalog: s.catalog, Emptied: s.emptied, Computed: s.computed}
 }
 
 // noteEmptied looks at the tables that the transaction has locked for the first time, with the locks after the first n. Of those
@@ -65,27 +64,27 @@ func (k *keptSnapshot) noteEmptied(ctx context.Context, n int) error {
 			slices.ContainsFunc(held[:n], func(earlier locks.Item) bool { return earlier.Key == it.Key }) {
 			continue
 		}
-		err := t.watching(ctx, t.state, func() error {
-			refiled, err := rowlocks.Refiled(ctx, t.node.Store, t.state.Reader, table)
-			if refiled {
-				t.state.emptied = append(t.state.emptied, table)
-			}
-			return err
-		})
-		if err == nil {
-			err = k.noteComputed(ctx, table)
-		}
-		if err != nil {
+		if err := t.examine(ctx, t.state, table); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// noteComputed finds out what the defaults of a table's new columns have given its old rows. Only the newest stored definition has these values.
-func (k *keptSnapshot) noteComputed(ctx context.Context, table uint32) error {
-	s := k.tx.state
-	newest, err := k.tx.node.Store.Reader(ctx)
+// examine finds out whether a table was truncated or rewritten since a state, and what the defaults of its new columns have given its old rows.
+// Only the newest stored definition has these values.
+func (t *Transaction) examine(ctx context.Context, s *state, table uint32) error {
+	err := t.watching(ctx, s, func() error {
+		refiled, err := rowlocks.Refiled(ctx, t.node.Store, s.Reader, table)
+		if refiled {
+			s.emptied = append(s.emptied, table)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	newest, err := t.node.Store.Reader(ctx)
 	if err != nil {
 		return err
 	}
@@ -99,14 +98,14 @@ func (k *keptSnapshot) noteComputed(ctx context.Context, table uint32) error {
 
 // plan has the plan of p fit the one state that the transaction sees.
 func (k *keptSnapshot) plan(ctx context.Context, p *Portal) error {
-	t, s := k.tx, k.schema()
+	t, s := k.tx, k.tx.state.schema()
 	if !t.changesSchema() && p.Plan.Version <= s.Catalog.Version {
 		if err := t.Refresh(ctx, p, s.Catalog); err != nil {
 			return err
 		}
 	}
 	if s.Serves(p.Plan, t.committedUnder(p.Plan.Catalog)) {
-		return k.adopt(p.Plan.Catalog, p.Plan.Touches)
+		return t.adopt(t.state, p.Plan.Catalog, p.Plan.Touches)
 	} else if !s.Allows(p.Plan) {
 		return errSchemaConflict()
 	}
@@ -117,9 +116,14 @@ func (k *keptSnapshot) plan(ctx context.Context, p *Portal) error {
 	return err
 }
 
+// outlivesSchema tells whether a state may be seen through a newer schema than its own.
+func (t *Transaction) outlivesSchema(s *state) bool {
+	return s == t.state && t.hasSnapshot() || s != nil && s.borrowed
+}
+
 // oldNulls returns those tables of a statement in which a state may have rows from before a NOT NULL constraint.
-func (k *keptSnapshot) oldNulls(s *state, p *plans.Plan) (tables []uint32) {
-	if t := k.tx; !t.hasSnapshot() || s != t.state || s.catalog == p.Catalog {
+func (t *Transaction) oldNulls(s *state, p *plans.Plan) (tables []uint32) {
+	if !t.outlivesSchema(s) || s.catalog == p.Catalog {
 		return nil
 	}
 	for _, oid := range p.ReadsRelations {
@@ -128,7 +132,7 @@ func (k *keptSnapshot) oldNulls(s *state, p *plans.Plan) (tables []uint32) {
 			old := was.ColumnByNum(c.Num)
 			return c.NotNull && (old == nil || !old.NotNull)
 		}
-		if was != nil && is != nil && slices.ContainsFunc(is.Columns, isStricter) && k.tx.node.Store.Changed([]uint32{oid}, s.Index) {
+		if was != nil && is != nil && slices.ContainsFunc(is.Columns, isStricter) && t.node.Store.Changed([]uint32{oid}, s.Index) {
 			tables = append(tables, oid)
 		}
 	}
@@ -140,34 +144,33 @@ func (t *Transaction) committedUnder(cat *catalog.Catalog) *catalog.Catalog {
 	return cmp.Or(t.changes.Schema().Base, cat.Replicated())
 }
 
-// adopt has the snapshot show some tables as a catalog defines them.
-func (k *keptSnapshot) adopt(cat *catalog.Catalog, tables []uint32) (err error) {
-	s := k.schema()
-	if cat = k.tx.committedUnder(cat); cat.Version <= s.Catalog.Version && s.Emptied == nil {
+// adopt has a state show some tables as a catalog defines them.
+func (t *Transaction) adopt(s *state, cat *catalog.Catalog, tables []uint32) (err error) {
+	if cat = t.committedUnder(cat); cat.Version <= s.catalog.Version && s.emptied == nil {
 		return nil
 	}
 	for i := 0; err == nil && i < len(tables); i++ {
-		switch was, is := s.Catalog.RelationByOID(tables[i]), cat.RelationByOID(tables[i]); {
-		case is == nil || !is.Stored() || is.System || k.tx.state.adopted.Table(is.Physical).Created():
-		case s.Lacks(is):
-			_, err = k.adopting().Create(is.Physical)
+		switch was, is := s.catalog.RelationByOID(tables[i]), cat.RelationByOID(tables[i]); {
+		case is == nil || !is.Stored() || is.System || s.adopted.Table(is.Physical).Created():
+		case s.schema().Lacks(is):
+			_, err = t.adopting(s).Create(is.Physical)
 		case len(is.Columns) > len(was.Columns):
-			err = k.adoptColumns(is, is.Columns[len(was.Columns):])
+			err = t.adoptColumns(s, is, is.Columns[len(was.Columns):])
 		}
 	}
 	return err
 }
 
-func (k *keptSnapshot) adoptColumns(table *catalog.Relation, added []*catalog.Column) error {
-	rows, err := k.adopting().Open(table.Physical)
+func (t *Transaction) adoptColumns(s *state, table *catalog.Relation, added []*catalog.Column) error {
+	rows, err := t.adopting(s).Open(table.Physical)
 	for i := 0; err == nil && i < len(added); i++ {
 		c := added[i]
-		missing, inCatalog := k.tx.state.computed[table.OID][c.Physical], c.Missing != catalog.MissingUnknown
+		missing, inCatalog := s.computed[table.OID][c.Physical], c.Missing != catalog.MissingUnknown
 		if c.Dropped || rows.Added(c.Physical) || !inCatalog && missing.IsNull() {
 			continue
 		} else if inCatalog {
 			missing, err = ddl.MissingValue(c)
-			missing = descriptor.NewTable(table).Field(c.Physical).Stored(missing, k.tx.node.Store.Version())
+			missing = descriptor.NewTable(table).Field(c.Physical).Stored(missing, t.node.Store.Version())
 		}
 		if err == nil {
 			err = rows.AddField(c.Physical, missing)
@@ -183,11 +186,11 @@ func (k *keptSnapshot) adoptNewestRows(ctx context.Context, newest *state, table
 		return nil
 	}
 	stored := descriptor.NewTable(newest.catalog.RelationByOID(table))
-	copied, err := k.adopting().Create(stored.Tree.Name)
+	copied, err := k.tx.adopting(k.tx.state).Create(stored.Tree.Name)
 	if err != nil {
 		return err
 	}
-	if err := k.adopting().Bind(catalog.GonePhysical(table), nil); err != nil {
+	if err := k.tx.adopting(k.tx.state).Bind(catalog.GonePhysical(table), nil); err != nil {
 		return err
 	}
 	return resultset.Source{Reader: newest.Reader}.Read(func(trees storage.Snapshot) error {

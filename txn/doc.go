@@ -70,7 +70,7 @@
 //
 // The first row that fits counts (Client.queryWay):
 //
-//	in a STABLE function that a query calls         readPinned     on the view of that query
+//	in a STABLE function that a query calls         readPinned     on the view of that query (pinned.go)
 //	FOR UPDATE and its kin, also in a sub-query     readLocked     with the buffer; it locks rows as they are asked for
 //	SERIALIZABLE, in a transaction that may write   readValidated  with the buffer; COMMIT checks it
 //	of changed or local temporary tables            readOwn        with the buffer

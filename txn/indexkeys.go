@@ -79,7 +79,7 @@ func (k *indexKeys) Keys(tree *storage.Tree) (writebuffer.Keys, error) {
 // Outdated implements writebuffer.Schema.
 func (k *indexKeys) Outdated(tree *storage.Tree) bool {
 	table, _ := catalog.TableOID(tree.Table)
-	return k.tx.oneSnapshot() && k.state == k.tx.state && k.tx.node.Store.Changed([]uint32{table}, k.state.Index)
+	return k.tx.outlivesSchema(k.state) && k.tx.node.Store.Changed([]uint32{table}, k.state.Index)
 }
 
 // Version implements writebuffer.Schema.

@@ -128,4 +128,4 @@ func (t *Transaction) Leaves(ctx context.Context, table uint32, row int64) error
 }
 
 // OldNulls returns those tables of a write in which the transaction may see rows from before a NOT NULL constraint.
-func (t *Transaction) OldNulls(p *plans.Plan) []uint32 { return t.kept.oldNulls(t.state, p) }
+func (t *Transaction) OldNulls(p *plans.Plan) []uint32 { return t.oldNulls(t.state, p) }

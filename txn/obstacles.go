@@ -76,7 +76,7 @@ func (k *keptSnapshot) evictRow(trees storage.Snapshot, table *descriptor.Table,
 	if row == nil || err != nil {
 		return err
 	}
-	adopted, oid := k.adopting(), table.Relation.OID
+	adopted, oid := k.tx.adopting(k.tx.state), table.Relation.OID
 	gone := adopted.Table(catalog.GonePhysical(oid))
 	if gone == nil {
 		if gone, err = adopted.Create(catalog.GonePhysical(oid)); err != nil {

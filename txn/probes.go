@@ -83,12 +83,12 @@ func (cm *committer) inspect(ctx context.Context) error {
 	} else if !t.changesSchema() && !t.oneSnapshot() {
 		cat = t.state.catalog
 	}
-	s := t.kept.schema()
+	s := t.state.schema()
 	tables := slices.DeleteFunc(cm.writable(cat), func(r *catalog.Relation) bool { // The transaction cannot read such a table.
 		return !t.changes.Table(r).Created() && !s.Shows(t.committedUnder(cat), r.OID)
 	})
 	for i := 0; err == nil && t.oneSnapshot() && i < len(tables); i++ {
-		err = t.kept.adopt(cat, []uint32{tables[i].OID})
+		err = t.adopt(t.state, cat, []uint32{tables[i].OID})
 	}
 	if err != nil {
 		return err

@@ -110,7 +110,7 @@ func (t *Transaction) query(ctx context.Context, p *Portal, v view, host exec.Ho
 	}
 	t.equip(v.state, p.Plan.Catalog)
 	t.reads.noteFamilies(p.Plan)
-	planned, err := t.planned(ctx, p, v.Source, t.kept.oldNulls(v.state, p.Plan))
+	planned, err := t.planned(ctx, p, v.Source, t.oldNulls(v.state, p.Plan))
 	own := v
 	if v.showsTooNew(p.Plan) {
 		err = rowlocks.ErrUpdated()

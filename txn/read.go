@@ -2,7 +2,7 @@ package txn
 
 import (
 	"context"
-	"slices"
+	"errors"
 
 	"polyreme/pgsql/effect"
 	"polyreme/pgwire/pgerr"
@@ -39,8 +39,13 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 	}
 	way := c.queryWay(p.Plan)
 	if way == readPinned {
-		return c.readPinned(ctx, p)
-	} else if c.tx != nil && len(c.tx.unwritten) > 0 {
+		if err := c.readPinned(ctx, p); !errors.Is(err, errOutgrown) {
+			return err
+		}
+		defer c.Calling(false)()
+		way = c.queryWay(p.Plan)
+	}
+	if c.tx != nil && len(c.tx.unwritten) > 0 {
 		if err := c.tx.writeHeldBack(p.Plan); err != nil {
 			return err
 		}
@@ -85,43 +90,6 @@ func (c *Client) ReadAgain(ctx context.Context, p *Portal) error {
 	p.Rows.Close()
 	p.Rows, p.Fixed = nil, true
 	return c.Read(ctx, p)
-}
-
-// readPinned starts a query on what the one sees that has called its function.
-func (c *Client) readPinned(ctx context.Context, p *Portal) error {
-	caller := c.pinned
-	if caller.InTransaction() {
-		return c.tx.readPinnedView(ctx, p)
-	}
-	rows, err := c.openOn(ctx, p, caller.Reader)
-	if err != nil {
-		return err
-	}
-	if p.Rows = rows; p.Sparing { // The other query has the environment between two rows.
-		rows.Resumed = func() { c.equipReader(caller.Env, rows.Catalog) }
-	}
-	return nil
-}
-
-func (t *Transaction) readPinnedView(ctx context.Context, p *Portal) error {
-	v := t.open[slices.IndexFunc(t.open, func(q openQuery) bool { return q.Query == t.pinned })].view
-	s := v.state
-	if t.hasSnapshot() { // The calling query may have another state: DDL goes over the newest rows.
-		s = t.state
-	}
-	if t.validates(p.Plan) {
-		t.reads.add(&read{plan: p.Plan, tables: replicatedAmong(p.Plan, p.Plan.ReadsRelations)})
-	}
-	if t.hasSnapshot() {
-		if err := t.kept.plan(ctx, p); err != nil {
-			return err
-		}
-		if err := t.kept.showGone(ctx, p); err != nil {
-			return err
-		}
-	}
-	_, err := t.resumable(ctx, p, t.viewAt(s, p.Plan.Catalog, v.at.clone()))
-	return err
 }
 
 // readLocked starts a query with FOR UPDATE or its kin. It locks its rows as they are asked for.

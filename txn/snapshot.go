@@ -42,7 +42,7 @@ func (c *Client) lockBehindSnapshot(ctx context.Context, p *plans.Plan, items []
 
 // dropIfUnfit gives up a snapshot that nothing has been read of, if the plan that has come of the wait for its locks cannot run on it.
 func (k *keptSnapshot) dropIfUnfit(p *plans.Plan) {
-	if t := k.tx; !k.schema().Serves(p, t.committedUnder(p.Catalog)) {
+	if t := k.tx; !t.state.schema().Serves(p, t.committedUnder(p.Catalog)) {
 		t.state.release()
 		t.state, t.hasRun = nil, false
 	}

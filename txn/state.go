@@ -26,6 +26,8 @@ type state struct {
 	*sqlfsm.Reader
 	users   int
 	catalog *catalog.Catalog
+	// borrowed tells that the reader is that of a calling query, which releases it.
+	borrowed bool
 	adoption
 }
 
@@ -36,8 +38,9 @@ func (s *state) release() {
 	}
 	s.users--
 	if s.users == 0 {
-		s.adopted.Close()
-		s.Release()
+		if s.adopted.Close(); !s.borrowed {
+			s.Release()
+		}
 	}
 }
 

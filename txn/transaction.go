@@ -52,6 +52,8 @@ type Transaction struct {
 	hasRun     bool
 	firstState raftlog.Index
 	standing   raftlog.Condition
+	// examined is nil unless a STABLE function has met a table that was altered after its query began.
+	examined *examinedState
 	// exports are the snapshots that others may import.
 	exports []*export
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"polyreme/pgsql/effect"
-	"polyreme/raftlog"
 	"polyreme/txn/plans"
 	"polyreme/txn/tablewriter"
 )
@@ -64,20 +63,6 @@ func (c *Client) queryWay(p *plans.Plan) way {
 		return readSnapshot
 	}
 	return readNewest
-}
-
-// readsPinned tells whether a query of a STABLE function has to run on what the query sees that has called that.
-func (c *Client) readsPinned(p *plans.Plan) bool {
-	switch q := c.pinned; {
-	case q == nil || p.LocksRows() || len(p.ReadsRelations) == 0 && !p.Effects.Has(effect.ReadsByCalls) || p.Effects.Has(effect.SequenceRows):
-		return false
-	case p.NewerThan(raftlog.SchemaVersion(q.Catalog.Version)):
-		return false
-	case p.NamesLocal || p.ShowsLocal():
-		return q.InTransaction() && q.Catalog.Local() == p.Catalog.Local()
-	default:
-		return q.InTransaction() || c.tx == nil || !c.tx.oneSnapshot()
-	}
 }
 
 // writeWay chooses the way of a write whose client can do without the answer until the transaction ends.

@@ -73,7 +73,7 @@ func (h *writerHost) Read(ctx context.Context, tables []uint32, read func(tablew
 	}
 	if t.oneSnapshot() && (outdated || s.Catalog.Version != uint64(t.state.Schema)) { // An older schema may lack an index.
 		s.Stale = slices.DeleteFunc(slices.Clone(tables), func(table uint32) bool { return !t.node.Store.Changed([]uint32{table}, t.state.Index) })
-		if err := t.kept.adopt(s.Catalog, tables); err != nil {
+		if err := t.adopt(t.state, s.Catalog, tables); err != nil {
 			return err
 		}
 	}
