@@ -115,7 +115,7 @@ func (cm *committer) entry(ctx context.Context, overflow *bulk.Overflow) (_ *raf
 		e.Unchanged = append(e.Unchanged, t.reads.conditions()...)
 	}
 	e.Unchanged = append(e.Unchanged, evaluated.conditions...)
-	e.Xact, e.Dependencies = t.xact, t.reads.familyVersions(s.Dependencies())
+	e.Xact, e.Dependencies = t.xact, t.reads.schemaVersions(s.Dependencies())
 	asksSettings := func(st *changeset.Statement) bool { return st.Plan.Effects.Has(effect.AsksSettings) }
 	e.Settings = t.entrySettings(cm.firstSettings(), slices.ContainsFunc(s.Statements, asksSettings))
 	e.Note = cm.note(ctx)

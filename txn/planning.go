@@ -222,7 +222,7 @@ func (t *Transaction) followOthers(ctx context.Context) error {
 
 // followCatalog has the changes and the reads take in a catalog of others.
 func (t *Transaction) followCatalog(cat *catalog.Catalog) error {
-	return cmp.Or(asSchemaConflict(t.changes.Follow(cat)), t.reads.followFamilies(cat))
+	return cmp.Or(asSchemaConflict(t.changes.Follow(cat)), t.reads.followSchema(cat))
 }
 
 func asSchemaConflict(err error) error {

@@ -53,9 +53,10 @@ type readSet struct {
 	held  int                // how many of them it holds
 	open  []*resultset.Query // that compute their rows as the client asks for them: the state stays meanwhile
 	shown bool               // the client has seen rows that are not compared: the state stays
-	// families has the tables that it has searched (families.go).
-	families map[uint32]*family
-	// overtaken is a query whose tables have got a child, or are others in a newer state that its functions have taken. The transaction cannot commit a write.
+	// families has the tables that it has searched, and skipping its DDL that has skipped something (schemareads.go).
+	families map[uint32]*schemaRead
+	skipping map[string]*schemaRead
+	// overtaken is a statement whose schemaRead is outdated, or whose tables are others in a newer state that its functions have taken. The transaction cannot commit a write.
 	overtaken *plans.Plan
 	asleep    *time.Timer // lets them go while the client does nothing; nil while it does
 }

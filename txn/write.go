@@ -118,6 +118,7 @@ func (t *Transaction) write(ctx context.Context, p *Portal, hold func() Answer) 
 		t.held = append(t.held, heldWrite{p, hold()})
 		return result, true, nil
 	} else if p.Plan.DoesNothing() && t.isUntouched() {
+		t.reads.noteSkipped(p.Plan)
 		return result, false, nil
 	}
 	if err := t.Flush(ctx); err != nil {
@@ -152,7 +153,7 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 	if t.kept.awaitedRow = (locks.Key{}); p.Plan.Target != 0 {
 		t.writes++
 	}
-	switch {
+	switch t.reads.noteSkipped(p.Plan); {
 	case p.Plan.DoesNothing():
 		return result, nil
 	case p.Plan.Modify == nil && p.Plan.AsStatement():

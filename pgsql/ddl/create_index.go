@@ -27,8 +27,7 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *Change {
 	}
 	taken := s.Name != "" && d.Edit.NameTaken(found.Schema, s.Name)
 	if taken && s.IfNotExists {
-		d.names.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Name)
-		return d.Nothing()
+		return d.skipExisting(found.SchemaName, s.Name)
 	}
 	r := d.Edit.Relation(found.OID)
 	d.analyzer.UseSafePath()

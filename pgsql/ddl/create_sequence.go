@@ -18,8 +18,7 @@ func (d *Planner) CreateSequence(s *ast.CreateSeqStmt) *Change {
 	if d.Edit.NameTaken(schema.OID, s.Rel.Name) {
 		if s.IfNotExists {
 			d.checkSkipped(d.names.Catalog.Relation(schema.OID, s.Rel.Name).Named())
-			d.names.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Rel.Name)
-			return d.Nothing()
+			return d.skipExisting(schema.Name, s.Rel.Name)
 		}
 		d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Rel.Name)
 	}
@@ -286,7 +285,7 @@ func (d *Planner) findKind(rv *ast.RangeVar, kind byte, what string, missingOk b
 	if missingOk {
 		r := d.names.FindRelation(rv)
 		if r == nil {
-			d.names.Notice(pgerr.SuccessfulCompletion, "relation \"%s\" does not exist, skipping", rv.Name)
+			d.skipMissing("relation", rv)
 			return nil
 		}
 	}

@@ -26,8 +26,7 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
 	if d.Edit.NameTaken(schema.OID, s.Rel.Name) {
 		if s.IfNotExists {
 			d.checkSkipped(d.names.Catalog.Relation(schema.OID, s.Rel.Name).Named())
-			d.names.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Rel.Name)
-			return d.Nothing()
+			return d.skipExisting(schema.Name, s.Rel.Name)
 		}
 		d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Rel.Name)
 	}

@@ -126,7 +126,7 @@ func (d *dropper) target(s *ast.DropStmt, names []string) {
 		if !s.MissingOk {
 			d.failf(-1, missingCode, "%s \"%s\" does not exist", word, rv.Name)
 		}
-		d.names.Notice(pgerr.SuccessfulCompletion, "%s \"%s\" does not exist, skipping", word, rv.Name)
+		d.skipMissing(word, rv)
 		return
 	}
 	if kindWord(r) != word {

@@ -118,3 +118,16 @@ func (d *Planner) copyName(r *catalog.Relation, i *catalog.Index) string {
 func (d *Planner) keyIndexName(r *catalog.Relation, name2, label string) string {
 	return catalog.FreeName(r.Name, name2, label, func(name string) bool { return d.relationNameTaken(r.Schema, name) || d.constraintNameTaken(r, name) })
 }
+
+// skipMissing is IF EXISTS for a relation that does not exist.
+func (d *Planner) skipMissing(kind string, rv *ast.RangeVar) {
+	d.names.SkipFor(rv.Schema, rv.Name)
+	d.names.Notice(pgerr.SuccessfulCompletion, "%s \"%s\" does not exist, skipping", kind, rv.Name)
+}
+
+// skipExisting is IF NOT EXISTS for a relation that exists.
+func (d *Planner) skipExisting(schema, name string) *Change {
+	d.names.SkipFor(schema, name)
+	d.names.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", name)
+	return d.Nothing()
+}

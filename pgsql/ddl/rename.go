@@ -53,7 +53,7 @@ func (d *Planner) Rename(s *ast.RenameStmt) *Change {
 func (d *Planner) alterTarget(rv *ast.RangeVar, object ast.ObjectType, missingOk bool) *catalog.Relation {
 	r := d.names.FindRelation(rv)
 	if r == nil && missingOk {
-		d.names.Notice(pgerr.SuccessfulCompletion, "relation \"%s\" does not exist, skipping", rv.Name)
+		d.skipMissing("relation", rv)
 		return nil
 	}
 	if r == nil {

@@ -83,6 +83,8 @@ type Statement struct {
 	Volatile bool       // calls a volatile function
 	// LooksUpNames tells that it calls to_regclass or one of its kin.
 	LooksUpNames bool
+	// SkipsFor has the names of the relations for which IF EXISTS or IF NOT EXISTS has skipped something.
+	SkipsFor []lookup.UsedName
 	// NeedsConstants tells that it had better not be planned with parameters for its constants.
 	NeedsConstants bool
 	// Temporary tells that nothing but temporary tables changes, which a read-only
@@ -329,6 +331,7 @@ func (a planner) finish(st *Statement) {
 	st.NamesXmin, st.ShowsXmin, st.CtidLimits = a.names.Found.NamesXmin, a.names.Found.ShowsXmin, a.names.Found.CtidLimits
 	st.TakesCtid = st.NamesCtid && hasTid || a.names.Found.SeeksCtid && len(a.names.Found.CtidsOf) == 1
 	st.Effects, st.DrawsFrom, st.LooksUpNames = a.names.Found.Effects, a.names.Found.DrawsFrom, a.names.Found.LooksUpNames
+	st.SkipsFor = a.names.Found.SkipsFor
 	if st.Notices = append(st.Notices, a.names.Found.Notices...); st.Events != nil {
 		st.Events.Notices, st.Notices = st.Notices, nil
 	}

@@ -60,6 +60,13 @@ type behavior struct {
 	ShowsXmin    bool     // it does so outside of WHERE
 	KeptSequence bool     // it draws from a sequence that is not temporary
 	DrawsFrom    []uint32 // those of them that it names by a constant
+	// SkipsFor has the names of the relations for which IF EXISTS or IF NOT EXISTS has skipped something.
+	SkipsFor []UsedName
+}
+
+// SkipFor adds a name to SkipsFor. Its schema may be "".
+func (l *Names) SkipFor(schema, name string) {
+	l.Found.SkipsFor = append(slices.Clip(l.Found.SkipsFor), UsedName{path: l.Options.SearchPath, schema: schema, name: name})
 }
 
 // Does records effects of the statement.
