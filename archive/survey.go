@@ -291,24 +291,32 @@ func (v *surveying) checkChain(ctx context.Context, states []Listed, packs map[s
 	return states[:end], err
 }
 
-// checkPacks reports whether the store has the packs of a state, which is the last of some of one chain.
+// checkPacks reports whether the store has the packs of a state, which is the last of some of one chain. It goes on after a damaged pack, or the
+// next survey would take the later ones on trust.
 func (v *surveying) checkPacks(ctx context.Context, s *State, chain []Listed, stored map[string]store.Object) (whole bool, err error) {
+	whole = true
 	for _, p := range s.Packs {
 		name := pagesFolder + p.Name
 		o := stored[name]
 		if o.Bytes != p.Bytes {
-			return false, v.note(missingPack(p))
+			if whole { // Each listing shows the others again.
+				v.note(missingPack(p))
+			}
+			whole = false
+			continue
 		}
 		cameWith := chain[sort.Search(len(chain)-1, func(at int) bool { return p.State != 0 && chain[at].Index >= p.State })]
 		touched := o.Written.After(cameWith.object.Written)
 		if _, seen := v.known[name]; !seen && !touched && !v.damaged[name] && !slices.Contains(v.Suspects, name) {
 			v.now[name] = reading{object: o} // it is taken on trust until its date changes
 		}
-		if whole, err := v.readPlain(ctx, o); !whole {
+		sound, err := v.readPlain(ctx, o)
+		if err != nil {
 			return false, err
 		}
+		whole = whole && sound
 	}
-	return true, nil
+	return whole, nil
 }
 
 // findWindows joins the states and segments that are whole, and tells the gaps that were never filled from objects that are lost.

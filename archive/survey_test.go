@@ -241,3 +241,23 @@ func TestPackTouchedBeforeItsState(t *testing.T) {
 		t.Errorf("the state is finished with %v", err)
 	}
 }
+
+// TestSuspectBehindMissingPack: a survey that forgot the suspect would call the state whole as soon as the other pack is back.
+func TestSuspectBehindMissingPack(t *testing.T) {
+	a, ctx := newArchive(t), t.Context()
+	w := a.NewChain(ctx)
+	for page := range uint32(2) {
+		if err := w.Add(ctx, databases.Pages{Numbers: []uint32{page + 1}, Data: make([]byte, sqlite.PageSize)}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	packs := must(w.Finish(databases.Cut{Index: 1, Files: map[uint32]uint32{0: 2}}, "", 0)).Packs
+	missing, suspect := pagesFolder+packs[0].Name, pagesFolder+packs[1].Name
+	err := errors.Join(os.Remove(filepath.Join(a.location, missing)), os.WriteFile(filepath.Join(a.location, suspect), make([]byte, packs[1].Bytes), 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if found := must(a.NewSurveyor().Survey(ctx, Scope{Suspects: []string{suspect}})).Damage; len(found) != 2 || found[1].Object != suspect {
+		t.Errorf("the damage is %v", found)
+	}
+}
