@@ -1,7 +1,6 @@
 package modify
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -61,7 +60,7 @@ func (r *run) flush() error {
 	if tables := r.unwritten.Take(); r.failure != nil {
 		return r.failure
 	} else if len(tables) > 1 {
-		slices.SortStableFunc(waiting, func(a, b event) int { return cmp.Compare(tables[a.Relation.OID], tables[b.Relation.OID]) })
+		waiting = byTable(waiting, tables)
 	}
 	for len(waiting) > 0 && (r.failure == nil || strings.HasPrefix(pgerr.Code(r.failure), "23")) {
 		n := 1
@@ -75,6 +74,24 @@ func (r *run) flush() error {
 		}
 	}
 	return r.failure
+}
+
+// byTable sorts rows by the numbers of their tables. Those of one table keep their order.
+func byTable(events []event, tables map[uint32]int) []event {
+	next := make([]int, len(tables)+1)
+	for i := range events {
+		next[tables[events[i].Relation.OID]+1]++
+	}
+	for n := range len(tables) {
+		next[n+1] += next[n]
+	}
+	sorted := make([]event, len(events))
+	for i := range events {
+		n := tables[events[i].Relation.OID]
+		sorted[next[n]] = events[i]
+		next[n]++
+	}
+	return sorted
 }
 
 // writeAll writes rows of one change.

@@ -367,7 +367,10 @@ func (r *run) done(e event) error {
 	if e.Counts {
 		r.result.Changed++
 	}
-	if r.plan.ShowsXmin && e.turn.Returns() {
+	if !e.turn.Returns() {
+		e.turn.Return(exec.Row{}, exec.Row{})
+		return nil
+	} else if r.plan.ShowsXmin {
 		if err := r.tx.ReturnRowVersion(r.ctx, e.Relation); err != nil {
 			return err
 		}
