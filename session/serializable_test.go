@@ -3,6 +3,7 @@ package session_test
 import (
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -233,4 +234,41 @@ func TestWriteSkewThroughANewChild(t *testing.T) {
 		sqltest.Expect(t, b, "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT FROM u; INSERT INTO child VALUES (1); COMMIT", "")
 		sqltest.Expect(t, a, "COMMIT", "ERROR 40001")
 	}
+}
+
+// A query outside of a block has read what another transaction changes, and its function then writes what that transaction has read.
+func TestWriteSkewThroughALoneQuery(t *testing.T) {
+	t.Parallel()
+	for _, function := range []string{"note", "noted"} {
+		synctest.Test(t, func(t *testing.T) {
+			node := sqltest.Start(t, 1).Nodes[0]
+			a, b := node.Connect(), node.Connect()
+			must(t, a, `CREATE TABLE s AS SELECT 0 AS n; CREATE TABLE o (n int); SET default_transaction_isolation = serializable;
+				CREATE FUNCTION note(k int) RETURNS int LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(10); INSERT INTO o VALUES (k); RETURN k; END';
+				CREATE FUNCTION noted(k int) RETURNS int LANGUAGE plpgsql STABLE AS 'BEGIN RETURN note(k); END'`)
+			var running sync.WaitGroup
+			running.Go(func() { sqltest.Expect(t, a, "SELECT "+function+"(n) FROM s", "ERROR 40001") })
+			time.Sleep(5 * time.Second)
+			sqltest.Expect(t, b, "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT FROM o; UPDATE s SET n = 1; COMMIT", "")
+			running.Wait()
+			sqltest.Expect(t, b, "SELECT count(*) FROM o", "0")
+		})
+	}
+}
+
+// Such a query holds up no writer unless one of its functions is volatile.
+func TestLoneQueryHoldsUpNoWriter(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		node := sqltest.Start(t, 1).Nodes[0]
+		a, b := node.Connect(), node.Connect()
+		must(t, a, `CREATE TABLE s AS SELECT 0 AS n; SET default_transaction_isolation = serializable;
+			CREATE FUNCTION slow(k int) RETURNS int LANGUAGE plpgsql STABLE AS 'BEGIN PERFORM pg_sleep(10); RETURN k + (TABLE s); END'`)
+		var running sync.WaitGroup
+		running.Go(func() { sqltest.Expect(t, a, "SELECT slow(n) FROM s", "0") })
+		time.Sleep(50 * time.Millisecond)
+		must(t, b, "SET statement_timeout = 100")
+		sqltest.Expect(t, b, "UPDATE s SET n = 1", "")
+		running.Wait()
+	})
 }

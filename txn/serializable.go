@@ -53,6 +53,8 @@ type readSet struct {
 	held  int                // how many of them it holds
 	open  []*resultset.Query // that compute their rows as the client asks for them: the state stays meanwhile
 	shown bool               // the client has seen rows that are not compared: the state stays
+	// report is the lone query for which the transaction has begun, if that is unlikely to write. It holds up no writer, and its rows are not kept.
+	report *Portal
 	// families has the tables that it has searched, and skipping its DDL that has skipped something (schemareads.go).
 	families map[uint32]*schemaRead
 	skipping map[string]*schemaRead
@@ -151,7 +153,7 @@ func (rs *readSet) read(ctx context.Context, p *Portal) error {
 		return err
 	}
 	checked, err := rs.expectRow(ctx, p)
-	if err == nil && !checked && (p.computesOnDemand() || p.Plan.Kind == plan.Copy) {
+	if err == nil && !checked && (p.computesOnDemand() || p.Plan.Kind == plan.Copy || p == rs.report) {
 		return t.startQuery(ctx, p)
 	}
 	var rows raftlog.Rows
@@ -422,7 +424,7 @@ func (rs *readSet) hold(ctx context.Context, p *plans.Plan) error {
 	rs.stopIdleTimer()
 	wrote := !p.OnlyQueries() || len(t.changes.Wrote) > 0
 	rs.Note(p, wrote)
-	if rs.held == len(rs.Tables) || !wrote && p.Last.Load() {
+	if rs.held == len(rs.Tables) || !wrote && (p.Last.Load() || rs.report != nil) {
 		return nil
 	}
 	fresh := rs.Tables[rs.held:]
