@@ -60,14 +60,7 @@ func (a planner) bindBody(s *ast.CreateFunctionStmt, f *catalog.Function, cat *c
 // BindStoredBody gives bindings to a body that an earlier release has stored without any. They record what a call would take its names to
 // mean now, so no result changes, and the text stays as it is. After an error the edit is unchanged.
 func BindStoredBody(edit *catalog.Edit, f *catalog.Function) error {
-	body, err := parse.Parse(f.Body)
-	if err != nil {
-		return err
-	}
-	b := bodyCheck{f: f, catalog: edit.Base()}
-	binder, whole, err := b.bind(body, f.Body, lookup.Options{
-		Catalog: b.catalog, SearchPath: lookup.CatalogPath, ParamTypes: f.Args, Defines: true, Body: f,
-	})
+	binder, whole, err := bindStored(edit.Base(), f)
 	if err != nil {
 		return err
 	} else if !whole {
@@ -77,6 +70,47 @@ func BindStoredBody(edit *catalog.Edit, f *catalog.Function) error {
 	bound.Bound, bound.Bindings = true, binder.Bindings()
 	bound.Names = neededBy(bound.Bindings)
 	return nil
+}
+
+// bindStored is bodyCheck.bind for the body that a function has.
+func bindStored(cat *catalog.Catalog, f *catalog.Function) (_ *lookup.Binder, whole bool, err error) {
+	body, err := parse.Parse(f.Body)
+	if err != nil {
+		return nil, false, err
+	}
+	b := bodyCheck{f: f, catalog: cat}
+	return b.bind(body, f.Body, lookup.Options{Catalog: cat, SearchPath: lookup.CatalogPath, ParamTypes: f.Args, Defines: true, Body: f})
+}
+
+// relabelBody returns the text of a body whose constants have the same values after an enum's label is renamed. A body that fails in any case stays as it is.
+func relabelBody(f *catalog.Function, before, after *catalog.Catalog) string {
+	binder, _, err := bindStored(before, f)
+	if err != nil {
+		return f.Body
+	}
+	textIn := func(cat *catalog.Catalog, c lookup.MetConstant) string {
+		env := cat.StoredEnv()
+		env.Enum = cat.Enum
+		return string(types.AppendText(nil, c.Type, -1, c.Value, env))
+	}
+	changed := false
+	relabel := func(node any) bool {
+		if n, ok := node.(*ast.Const); ok && n.Kind == ast.ConstString {
+			if c, ok := binder.ConstantAt(n.Pos(), n.Text); ok && types.IsDeclared(c.Type) && textIn(before, c) != textIn(after, c) {
+				n.Text, changed = textIn(after, c), true
+			}
+		}
+		return true
+	}
+	body, _ := parse.Parse(f.Body) // bindStored has parsed it, too.
+	for _, raw := range body {
+		deparse.VisitNodes(raw.Stmt, relabel)
+	}
+	if !changed {
+		return f.Body
+	}
+	text, _ := bodyText(body, !strings.HasSuffix(f.Body, ";"))
+	return cmp.Or(text, f.Body)
 }
 
 // neededBy returns the objects that cannot be dropped while a body has some bindings.

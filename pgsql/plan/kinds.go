@@ -45,7 +45,7 @@ func allKinds() []kind {
 		changes("CREATE TYPE", (*ddl.Planner).CreateComposite),
 		changes("CREATE TYPE", (*ddl.Planner).CreateBaseType),
 		changes("ALTER TYPE", (*ddl.Planner).AlterBaseType),
-		changes("ALTER TYPE", (*ddl.Planner).AlterEnum),
+		planned(planner.alterEnum),
 		planned(planner.createFunction),
 		changesAs(func(s *ast.AlterFunctionStmt) string { return "ALTER " + objectWord(s.Object) }, (*ddl.Planner).AlterFunction),
 		changes("CREATE AGGREGATE", (*ddl.Planner).CreateAggregate),
@@ -252,6 +252,15 @@ func (a planner) createSchema(s *ast.CreateSchemaStmt) *Statement {
 		st = a.schemaChange(ddl.New(a.analyzer).CreateSchema(s))
 	}
 	st.Tag = "CREATE SCHEMA"
+	return st
+}
+
+// alterEnum needs only the ownership of the type. The functions that it changes keep their meaning.
+func (a planner) alterEnum(s *ast.AlterEnumStmt) *Statement {
+	p := a.admin()
+	p.Authorize(s)
+	st := a.authorizedChange(p.DDL().AlterEnum(s, relabelBody))
+	st.Tag = "ALTER TYPE"
 	return st
 }
 
