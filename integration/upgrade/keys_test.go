@@ -72,7 +72,7 @@ func checkKeysOf(t *testing.T, store *sqlfsm.Store) (indexes int) {
 	defer r.Release()
 	cat, err := replay.LoadCatalog(r.Conn, nil)
 	check(t, err)
-	check(t, replay.Equip(r.Env, cat))
+	replay.Equip(r.Env, cat)
 	r.Env.SpillTo(store.NewSpace())
 	trees, err := r.Conn.BeginReading()
 	check(t, err)

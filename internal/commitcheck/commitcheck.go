@@ -174,9 +174,7 @@ func (s *Seen) Compare(store *sqlfsm.Store, others Others) error {
 	}
 	defer stored.Close()
 	stored.Env.SpillTo(store.NewSpace())
-	if err := replay.Equip(stored.Env, s.catalog); err != nil {
-		return err
-	}
+	replay.Equip(stored.Env, s.catalog)
 	for _, t := range s.tables {
 		rows, err := readRows(stored.Conn, t.query)
 		if err != nil {

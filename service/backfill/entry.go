@@ -38,9 +38,7 @@ func (f *Filler) nextEntry(ctx context.Context, cat *catalog.Catalog, def *catal
 	if p.index, err = plan.DescribeIndex(cat, table, def); err != nil {
 		return nil, err
 	}
-	if err := replay.Equip(r.Env, cat); err != nil {
-		return nil, err
-	}
+	replay.Equip(r.Env, cat)
 	if err := p.read(trees, rows); err != nil {
 		return nil, err
 	}

@@ -29,12 +29,10 @@ func Check(conn *sqlite.Conn, env *builtin.Env, space *spill.Space) error {
 		return fmt.Errorf("%w %q", ErrUnsound, says)
 	}
 	cat, err := LoadCatalog(conn, nil)
-	if err == nil {
-		err = Equip(env, cat)
-	}
 	if err != nil {
 		return err
 	}
+	Equip(env, cat)
 	conn.SpillTo(space)
 	defer conn.SpillTo(nil)
 	for _, r := range cat.Relations() {

@@ -30,10 +30,14 @@ func Settings(env *builtin.Env, entry []raftlog.Setting) error {
 			return err
 		}
 	}
-	env.SetTypes(state.Env)
+	useSettings(env, state)
 	env.Types.UnsignedZeros = true
-	env.Session = Session(state)
 	return nil
+}
+
+func useSettings(env *builtin.Env, state *settings.State) {
+	env.SetTypes(state.Env)
+	env.Session = Session(state)
 }
 
 // Schema is what the functions of replicated writes know of the schema.
@@ -175,11 +179,9 @@ func Catalog(env *builtin.Env, current func() *catalog.Catalog) *catalog.Functio
 }
 
 // Equip has the functions of env know a catalog and the default settings, which is all that the keys of indexes may depend on.
-func Equip(env *builtin.Env, cat *catalog.Catalog) error {
+func Equip(env *builtin.Env, cat *catalog.Catalog) {
 	env.Catalog = Catalog(env, func() *catalog.Catalog { return cat })
-	err := Settings(env, nil)
-	env.Types.UnsignedZeros = false
-	return err
+	useSettings(env, defaultSettings)
 }
 
 // UserPath is search_path with "$user" replaced.
