@@ -20,12 +20,18 @@ func (s *Store) PinPages(ctx context.Context, pinned func(pages uint32)) (*Reade
 	case s.checkpoint.token <- struct{}{}:
 		defer s.checkpoint.unlock()
 	case <-ctx.Done():
-		return r.unless(context.Cause(ctx))
+		r.Release()
+		return nil, context.Cause(ctx)
 	}
-	if err = r.Renew(); err == nil {
-		pinned(r.Conn.Space().Pages)
+	if err = r.Conn.BeginRead(); err == nil {
+		r.Index, r.Schema, err = s.version(r.Conn)
 	}
-	return r.unless(err)
+	if err != nil {
+		r.Release()
+		return nil, err
+	}
+	pinned(r.Conn.Space().Pages)
+	return r, nil
 }
 
 // ReadPages returns the bytes of some pages, one after the other.

@@ -113,19 +113,6 @@ func (r *Reader) Worker() *Reader {
 	return worker
 }
 
-// Renew lets the pinned state go and pins the newest. No statement may be
-// running on the connection.
-func (r *Reader) Renew() (err error) {
-	if err := r.Conn.Rollback(); err != nil {
-		return err
-	}
-	if err := r.Conn.BeginRead(); err != nil {
-		return err
-	}
-	r.Index, r.Schema, err = r.store.version(r.Conn)
-	return err
-}
-
 // Crowded is readers.Pool.Crowded.
 func (s *Store) Crowded() bool { return s.readers.Crowded() }
 

@@ -30,11 +30,13 @@ func TestReaderSeesOneState(t *testing.T) {
 	if got := rowsOf(t, r.Conn, "SELECT n FROM t1"); got != "0" {
 		t.Errorf("pinned reader sees %s", got)
 	}
-	if err := r.Renew(); err != nil {
+	later, err := m.Reader(t.Context())
+	if err != nil {
 		t.Fatal(err)
 	}
-	if got := rowsOf(t, r.Conn, "SELECT n FROM t1"); got != "1" || r.Index != m.AppliedIndex() {
-		t.Errorf("renewed reader sees %s at %d", got, r.Index)
+	defer later.Release()
+	if got := rowsOf(t, later.Conn, "SELECT n FROM t1"); got != "1" || later.Index != m.AppliedIndex() {
+		t.Errorf("a later reader sees %s at %d", got, later.Index)
 	}
 	if err := r.Conn.Exec("DELETE FROM t1"); err == nil {
 		t.Error("a reader wrote")
