@@ -52,10 +52,15 @@ type Field struct {
 	blanks, onlyKeyForm bool
 }
 
+// KeepsKeyForm tells whether the field stores only the types.KeyForm of its values.
+func (f *Field) KeepsKeyForm(format raftlog.Version) bool {
+	return f.onlyKeyForm || !format.Has(raftlog.KeyForms)
+}
+
 // Stored returns what the field stores for a value of the executor. A stored value may be given again.
 func (f *Field) Stored(v types.Value, format raftlog.Version) types.Value {
 	switch {
-	case f.onlyKeyForm || !format.Has(raftlog.KeyForms):
+	case f.KeepsKeyForm(format):
 		return types.KeyForm(f.oid, v)
 	case f.blanks:
 		return types.JoinBlanks(v)

@@ -76,8 +76,8 @@ type RowChange struct {
 	// ShowsRowID tells that RETURNING reads the ctid of a new row.
 	ShowsRowID bool
 	Unread     []bool // tree.Write.Unread
-	// KeyForms has the fields of all columns if one of them has a types.KeyForm, and is nil otherwise.
-	KeyForms []descriptor.Field
+	// KeyForms are the columns that have a types.KeyForm.
+	KeyForms []KeyFormColumn
 
 	Find       *Formula // of ON CONFLICT: the row that is in the way of a new one; of a Member: its other columns
 	Generated  *Formula
@@ -317,4 +317,10 @@ func (st *Statement) SamePart(other *Statement) bool {
 // checksAll tells whether a plan that checks some constraints does all that one with others would.
 func checksAll(checked, others []uint32) bool {
 	return !slices.ContainsFunc(others, func(oid uint32) bool { return !slices.Contains(checked, oid) })
+}
+
+// KeyFormColumn is one of RowChange.Columns whose table may keep less than a statement gives it.
+type KeyFormColumn struct {
+	descriptor.Field
+	At int
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"sync"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/ddl"
@@ -35,8 +36,11 @@ func (p rowPlanner) begin(rel *catalog.Relation, event catalog.TriggerType) *cha
 	c := &RowChange{Relation: rel, Event: event, Columns: rel.LiveColumns(), Upsert: NoPart}
 	c.Hidden = rel.HiddenColumns()
 	c.Slots = c.HiddenSlot(len(c.Hidden))
-	if rel.Stored() && slices.ContainsFunc(c.Columns, func(c *catalog.Column) bool { return types.HasKeyForm(c.Type, c.Typmod) }) {
-		c.KeyForms = descriptor.NewTable(rel).Fields[:len(c.Columns)]
+	table := sync.OnceValue(func() *descriptor.Table { return descriptor.NewTable(rel) })
+	for i, column := range c.Columns {
+		if rel.Stored() && types.HasKeyForm(column.Type, column.Typmod) {
+			c.KeyForms = append(c.KeyForms, KeyFormColumn{table().Fields[i], i})
+		}
 	}
 	return &changing{rowPlanner: p, RowChange: c}
 }

@@ -76,7 +76,7 @@ func (r *run) descend(e event) (event, error) {
 
 // route has the frame name the partition of its new row.
 func (r *run) route(e event) error {
-	r.dropUnstored(e)
+	r.dropUnstored(e, false)
 	env := r.tx.ValueEnv(r.plan.Catalog)
 	if within, err := r.holds(e.Within, e.frame); !within {
 		return cmp.Or(err, e.Outside(e.Relation, e.row().New, env))

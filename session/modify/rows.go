@@ -269,18 +269,21 @@ func (r *run) finish(e event) error {
 	return r.done(e)
 }
 
-// dropUnstored takes from a new row what its table would not keep, so that nothing is computed from that (types.KeyForm).
-func (r *run) dropUnstored(e event) {
-	for i, f := range e.KeyForms {
-		e.frame[e.New(i)] = f.Value(f.Stored(e.frame[e.New(i)], r.tx.Format()))
+// dropUnstored takes from the generated columns of a new row, or from the others, what their table would not keep. Nothing may be
+// computed from that (types.KeyForm).
+func (r *run) dropUnstored(e event, generated bool) {
+	for _, c := range e.KeyForms {
+		if v := &e.frame[e.New(c.At)]; generated == (e.Columns[c.At].Generated != 0) && c.KeepsKeyForm(r.tx.Format()) {
+			*v = types.KeyForm(e.Columns[c.At].Type, *v)
+		}
 	}
 }
 
 // computeGenerated makes a new row what its table will store.
 func (r *run) computeGenerated(e event) error {
-	r.dropUnstored(e)
+	r.dropUnstored(e, false)
 	err := r.compute(e.Generated, e.frame)
-	r.dropUnstored(e)
+	r.dropUnstored(e, true)
 	return err
 }
 
