@@ -155,16 +155,23 @@ func (im image) decode(encoded []byte) []types.Value {
 	return values
 }
 
-// showsSame tells whether the image has the inherited values in the columns that the client is shown.
-func (im image) showsSame(from *inheritance) bool {
-	if from.shown == nil {
-		return true
-	}
+// compare returns the inherited values of the row, or nil unless these have the columns of the image, and its values in those that the client is shown.
+// sameKeys tells that they also leave its unique keys and its parents alone.
+func (im image) compare(from *inheritance) (is []types.Value, sameKeys bool) {
 	was, is := im.decode(im.encoded), im.decode([]byte(from.Values))
-	return was != nil && is != nil && !slices.ContainsFunc(from.shown, func(column string) bool {
+	differs := func(column string) bool {
 		i := slices.Index(im.columns, column)
 		return i < 0 || !was[i].Identical(is[i])
-	})
+	}
+	if was == nil || is == nil || slices.ContainsFunc(from.shown, differs) {
+		return nil, false
+	}
+	for i, tied := range im.tied {
+		if tied && !was[i].Identical(is[i]) {
+			return is, false
+		}
+	}
+	return is, true
 }
 
 // assume gives a row the values that were inherited. fits is false, and nothing changes, if the row is missing, or would get another unique
@@ -174,14 +181,9 @@ func (h *handOver) assume(ctx context.Context, from *inheritance) (fits bool, er
 		return false, err
 	}
 	stored, err := imageOf(resultset.Source{Reader: h.tx.state.Reader}, from.row)
-	was, is := stored.decode(stored.encoded), stored.decode([]byte(from.Values))
-	if err != nil || was == nil || is == nil || !stored.showsSame(from) {
+	is, sameKeys := stored.compare(from)
+	if err != nil || !sameKeys {
 		return false, err
-	}
-	for i, tied := range stored.tied {
-		if tied && !was[i].Identical(is[i]) {
-			return false, nil
-		}
 	}
 	err = h.tx.changes.Assume(from.update.Plan.Catalog.RelationByOID(from.row.Relation), from.row.Row, stored.columns, is)
 	return err == nil, err
@@ -253,7 +255,7 @@ func (h *handOver) confirmRow(ctx context.Context, from *inheritance) error {
 	committed, err := imageOf(resultset.Source{Reader: h.tx.state.Reader}, from.row)
 	if err != nil || string(committed.encoded) == from.Values {
 		return err
-	} else if !committed.showsSame(from) {
+	} else if is, _ := committed.compare(from); is == nil && from.shown != nil {
 		return rowlocks.ErrUpdated()
 	}
 	return h.updateAgain(ctx, from)
