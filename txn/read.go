@@ -12,10 +12,7 @@ import (
 // Read starts a query: p.Rows are its rows.
 func (c *Client) Read(ctx context.Context, p *Portal) error {
 	if c.tx == nil && p.Plan.Effects.Has(effect.Calls) && KeepsState(c.settings) {
-		t := c.Begin(Implicit) // The statements of its functions have to see the same state.
-		if !p.Plan.Volatile && !p.Plan.LocksRows() {
-			t.reads.report = p
-		}
+		c.Begin(Implicit).reads.beginWith(p) // The statements of its functions have to see the same state.
 	}
 	if err := c.followLocal(ctx, p); err != nil {
 		return err

@@ -90,6 +90,13 @@ type read struct {
 	rows    int64
 }
 
+// beginWith notes that the transaction has begun for a lone query.
+func (rs *readSet) beginWith(p *Portal) {
+	if !p.Plan.Volatile && !p.Plan.LocksRows() {
+		rs.report = p
+	}
+}
+
 // repeatable gives a read all that it needs to run again, unless its query has effects, or depends on what the session may change before COMMIT.
 func (rs *readSet) repeatable(r *read, p *Portal, rows *resultset.Query) {
 	const ofSession = effect.Notifies | effect.AsksDrawn | effect.AsksSession
