@@ -14,7 +14,6 @@ import (
 	"polyreme/txn/changeset"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
-	"polyreme/txn/rowlocks"
 	"polyreme/txn/writebuffer"
 )
 
@@ -74,26 +73,28 @@ func (k *keptSnapshot) noteEmptied(ctx context.Context, n int) error {
 // examine finds out whether a table was truncated or rewritten since a state, and what the defaults of its new columns have given its old rows.
 // Only the newest stored definition has these values.
 func (t *Transaction) examine(ctx context.Context, s *state, table uint32) error {
-	err := t.watching(ctx, s, func() error {
-		refiled, err := rowlocks.Refiled(ctx, t.node.Store, s.Reader, table)
-		if refiled {
-			s.emptied = append(s.emptied, table)
-		}
-		return err
-	})
-	if err != nil {
-		return err
-	}
 	newest, err := t.node.Store.Reader(ctx)
 	if err != nil {
 		return err
 	}
 	defer newest.Release()
+	is, err := newest.Filenode(table)
+	if err != nil {
+		return err
+	}
 	if s.computed == nil {
 		s.computed = map[uint32]map[string]types.Value{}
 	}
-	s.computed[table], err = newest.Missing(catalog.TablePhysical(table))
-	return err
+	if s.computed[table], err = newest.Missing(catalog.TablePhysical(table)); err != nil {
+		return err
+	}
+	return t.watching(ctx, s, func() error {
+		was, err := s.Filenode(table)
+		if was != 0 && is != 0 && (is-was)%catalog.FilenodeStep != 0 {
+			s.emptied = append(s.emptied, table)
+		}
+		return err
+	})
 }
 
 // plan has the plan of p fit the one state that the transaction sees.
@@ -170,7 +171,7 @@ func (t *Transaction) adoptColumns(s *state, table *catalog.Relation, added []*c
 			continue
 		} else if inCatalog {
 			missing, err = ddl.MissingValue(c)
-			missing = descriptor.NewTable(table).Field(c.Physical).Stored(missing, t.node.Store.Version())
+			missing = descriptor.NewTable(table).Field(c.Physical).Stored(missing, t.Format())
 		}
 		if err == nil {
 			err = rows.AddField(c.Physical, missing)

@@ -234,6 +234,9 @@ func (c *Client) Tx() *Transaction { return c.tx }
 // Settings are those in force.
 func (c *Client) Settings() *settings.State { return c.settings }
 
+// Format returns the format that the cluster writes.
+func (c *Client) Format() raftlog.Version { return c.node.Store.Version() }
+
 // Base are the settings outside of SET LOCAL.
 func (c *Client) Base() *settings.State { return c.base }
 

@@ -167,7 +167,7 @@ func (cm *committer) followSchema(ctx context.Context) error {
 	if t.changesSchema() { // Such transactions take turns, since each commit may outdate the entries of the others.
 		t.lockIfPossible(ctx, []locks.Item{locks.OnTurn(0)})
 	}
-	if err := t.followNewest(ctx); err != nil || t.changes.Format == t.node.Store.Version() {
+	if err := t.followNewest(ctx); err != nil || t.changes.Format == t.Format() {
 		return err
 	}
 	t.changes.Replaced = nil
@@ -183,7 +183,7 @@ func (cm *committer) beforeEntry(ctx context.Context) error {
 	if err := t.changes.Settle(); err != nil {
 		return asSchemaConflict(err)
 	}
-	t.changes.Format = t.node.Store.Version()
+	t.changes.Format = t.Format()
 	if t.xact != 0 { // The log's refusal would be the outcome of its id.
 		if err := t.hot.confirm(ctx); err != nil {
 			return err

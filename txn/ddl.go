@@ -81,7 +81,7 @@ func (t *Transaction) runDefinition(ctx context.Context, p *Portal) (result raft
 // checkFormat refuses DDL that has to wait for the end of an upgrade.
 func (t *Transaction) checkFormat(ctx context.Context, p *plans.Plan) error {
 	possible := func() bool {
-		return t.node.Store.Version().Has(raftlog.TreeWrites) || !slices.ContainsFunc(p.Ops, func(op plan.Op) bool { return op.Bare })
+		return t.Format().Has(raftlog.TreeWrites) || !slices.ContainsFunc(p.Ops, func(op plan.Op) bool { return op.Bare })
 	}
 	if possible() {
 		return nil
@@ -200,7 +200,7 @@ func (d *definition) scan(ctx context.Context, newest *state, i int) error {
 	return drain(ctx, rows, func(row []types.Value) error {
 		switch {
 		case s.Kind == ddl.NewColumn:
-			return d.addColumn(s, descriptor.NewTable(s.Table).Field(s.Column).Stored(row[0].Clone(), t.node.Store.Version()))
+			return d.addColumn(s, descriptor.NewTable(s.Table).Field(s.Column).Stored(row[0].Clone(), t.Format()))
 		case !row[0].IsNull() && row[0].Bool():
 			return new(*s.Violation)
 		}
@@ -235,7 +235,7 @@ func (d *definition) rewrite(ctx context.Context, s *ddl.Scan, rows *resultset.Q
 	for i, name := range s.Fields {
 		fields[i] = table.Field(name)
 	}
-	renumbers, format := false, t.node.Store.Version()
+	renumbers, format := false, t.Format()
 	err = drain(ctx, rows, func(row []types.Value) error {
 		c.RowID, c.Values = row[0].Int64(), c.Values[:0]
 		for i, f := range fields {

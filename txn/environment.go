@@ -21,7 +21,7 @@ func (t *Transaction) equip(s *state, cat *catalog.Catalog) {
 func (c *Client) equipReader(env *builtin.Env, cat *catalog.Catalog) {
 	env.Types = *c.ValueEnv(cat)
 	env.Begin(env.Types.TransactionTime, c.seed())
-	env.Clock, env.Seeded, env.LastUUID, env.Format = c.Clock, &c.seeded, &c.lastUUID, c.node.Store.Version()
+	env.Clock, env.Seeded, env.LastUUID, env.Format = c.Clock, &c.seeded, &c.lastUUID, c.Format()
 	env.StatementTime = max(c.began, env.Types.TransactionTime)
 	env.Session = c.host.Functions()
 	env.Catalog = c.catalogFunctions(cat)

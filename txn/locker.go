@@ -560,7 +560,7 @@ func (t *Transaction) digest(ctx context.Context, s *state, x *changeset.Expecta
 // expectation says that a search in a table finds what it finds in a state.
 func (t *Transaction) expectation(ctx context.Context, s *state, p *plans.Plan, search *raftlog.Search) (x changeset.Expectation, err error) {
 	table, _ := catalog.TableOID(search.Table)
-	x = changeset.Expectation{Operation: search.Operation(t.node.Store.Version()), Plan: p, Tables: []uint32{table}}
+	x = changeset.Expectation{Operation: search.Operation(t.Format()), Plan: p, Tables: []uint32{table}}
 	x.Expect, err = t.digest(ctx, s, &x)
 	return x, err
 }

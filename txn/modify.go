@@ -100,9 +100,6 @@ func (t *Transaction) execute(ctx context.Context, p *Portal, w Writing, take fu
 	return err
 }
 
-// Format returns that of the log.
-func (t *Transaction) Format() raftlog.Version { return t.node.Store.Version() }
-
 // Writes counts the statements of the transaction that have changed rows, also those of functions.
 func (t *Transaction) Writes() int { return t.writes }
 

@@ -65,7 +65,7 @@ func (a *attempt) lockNamed(ctx context.Context) error {
 	}
 	err := t.ensureState(ctx)
 	if err == nil {
-		n.undrawn, err = t.state.SequencesBelow(t.node.Store.Version(), n.least)
+		n.undrawn, err = t.state.SequencesBelow(t.Format(), n.least)
 	}
 	if err != nil || n.undrawn != nil {
 		return err

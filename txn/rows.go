@@ -81,7 +81,7 @@ func (t *Transaction) tableWriter(ctx context.Context, host *writerHost, tally *
 	}
 	t.foreignKeys.Use(cat)
 	w := &tablewriter.Writer{Host: host, Locks: t.locks, Keys: &t.foreignKeys, Tally: tally, Version: t.RowVersion(), OneSnapshot: t.oneSnapshot()}
-	w.Format = t.node.Store.Version()
+	w.Format = t.Format()
 	if host.portal != nil {
 		w.Env = t.FormulaEnv(ctx, host.portal.Plan.Catalog)
 	}

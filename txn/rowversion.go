@@ -47,7 +47,7 @@ func (t *Transaction) ReturnRowVersion(ctx context.Context, table *catalog.Relat
 
 // SettleRowVersion comes before the xmin of an own row of a table is read.
 func (t *Transaction) SettleRowVersion(ctx context.Context, table *catalog.Relation) error {
-	if t.version.kept || table.IsLocal() || !t.node.Store.Version().Has(raftlog.XactCounter) {
+	if t.version.kept || table.IsLocal() || !t.Format().Has(raftlog.XactCounter) {
 		t.keepRowVersion()
 		return nil
 	}
@@ -74,7 +74,7 @@ func (t *Transaction) beforeXmin(ctx context.Context, p *plans.Plan) (err error)
 
 // restamp gives the rows of the transaction its new id as their version.
 func (t *Transaction) restamp() {
-	if t.version.kept || !t.node.Store.Version().Has(raftlog.XactCounter) {
+	if t.version.kept || !t.Format().Has(raftlog.XactCounter) {
 		return
 	}
 	t.version.before, t.version.now = t.version.now, int64(uint32(t.xact))

@@ -86,18 +86,3 @@ func Deleted(ctx context.Context, store *sqlfsm.Store, row locks.Key) bool {
 	found, err := newest.Row(catalog.TablePhysical(row.Relation), row.Row)
 	return found == nil && err == nil
 }
-
-// Refiled tells whether a table was truncated or rewritten since a state.
-func Refiled(ctx context.Context, store *sqlfsm.Store, since *sqlfsm.Reader, table uint32) (bool, error) {
-	was, err := since.Filenode(table)
-	if err != nil || was == 0 {
-		return false, err
-	}
-	newest, err := store.Reader(ctx)
-	if err != nil {
-		return false, err
-	}
-	defer newest.Release()
-	is, err := newest.Filenode(table)
-	return is != 0 && (is-was)%catalog.FilenodeStep != 0, err
-}
