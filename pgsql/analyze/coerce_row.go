@@ -39,6 +39,7 @@ func (a *Analyzer) toComposite(x *tree.Row, target types.OID, ctx typeconv.Conte
 	refuse := func(at int, format string, args ...any) {
 		a.fail(at, pgerr.New(pgerr.CannotCoerce, "cannot cast type record to %s", a.names.TypeText(target)).WithDetail(format, args...))
 	}
+	a.names.BindRow(x.Pos, target)
 	row, given := &tree.Row{Base: tree.Typed(target, -1, x.Pos)}, asWritten(x)
 	for i, f := range a.attributes(target) {
 		if i == len(x.Args) {

@@ -74,29 +74,3 @@ func (c *Catalog) reshapedRow(was *Catalog, oid types.OID, v types.Value) types.
 	}
 	return types.TextBytes(row)
 }
-
-// HasConstantOf tells whether the query, a default, a constraint or an index of a relation has a constant with rows of another relation.
-func (c *Catalog) HasConstantOf(r *Relation, other uint32) (has bool) {
-	look := func(text string) {
-		scanTypes(text, func(literal *string, oid types.OID) string {
-			has = has || literal != nil && *literal != "{}" && c.Within(other, oid)
-			return ""
-		})
-	}
-	if r.View != nil {
-		look(r.View.SQL)
-	}
-	for _, column := range r.LiveColumns() {
-		look(column.Default)
-	}
-	for _, k := range r.Constraints {
-		look(k.Expr)
-	}
-	for _, i := range r.Indexes {
-		look(i.Where)
-		for _, key := range i.Columns {
-			look(key.Expr)
-		}
-	}
-	return has
-}

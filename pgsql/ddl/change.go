@@ -16,6 +16,7 @@ type Change struct {
 	Catalog   *catalog.Catalog // after it; nil where the schema stays as it is
 	Ops       []Op
 	Changed   []uint32 // relations and schemas
+	Respelled []uint32 // the functions among them that only get other texts for the same meaning
 	Rewrites  []catalog.Rewrite
 	Refiled   []uint32                  // tables that PostgreSQL would rewrite
 	Restarts  []catalog.SequenceRestart // the positions that it gives sequences
@@ -51,6 +52,7 @@ func (d *Planner) Finish() *Change {
 	if d.reshapes {
 		d.keepViews()
 	}
+	d.keepRows(retyped)
 	if x := d.scripted(); x != nil {
 		d.Edit.AdoptNew(x.OID)
 	}
@@ -66,10 +68,9 @@ func (d *Planner) Finish() *Change {
 			d.Restrict(d.restricted, d.Edit.DroppedNeeds()...)
 		}
 		c.Restriction = d.restriction
-
 	}
 	c.Ops = append(c.Ops, d.ops...)
-	c.Changed, c.Refiled = d.Edit.Changed(), d.refiled
+	c.Changed, c.Refiled, c.Respelled = d.Edit.Changed(), d.refiled, d.respelled
 	d.checkRowTypes(c.Catalog, retyped)
 	return c
 }

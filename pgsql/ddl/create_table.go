@@ -346,6 +346,9 @@ func (d *Planner) storedExpr(x tree.Expr, c *catalog.Column, what string) string
 			x = &tree.Const{Base: tree.Typed(k.OID, -1, k.Pos), Val: k.Val}
 		}
 	}
+	if row, ok := y.(*tree.Row); ok && x.Type() == types.RecordOID { // Its literals have their types only now.
+		x = &tree.Row{Base: tree.Typed(types.RecordOID, -1, -1), Args: row.Args}
+	}
 	if what == "default" && d.isNoDefault(y, c) {
 		return ""
 	}

@@ -44,8 +44,8 @@ func (d *Planner) newTypeName(names []string) (schema *catalog.Schema, name stri
 	return schema, rv.Name
 }
 
-// AlterEnum plans ALTER TYPE … ADD VALUE and RENAME VALUE. relabel returns a body with RETURN or BEGIN ATOMIC with the labels of a later catalog.
-func (d *Planner) AlterEnum(s *ast.AlterEnumStmt, relabel func(f *catalog.Function, before, after *catalog.Catalog) string) *Change {
+// AlterEnum plans ALTER TYPE … ADD VALUE and RENAME VALUE.
+func (d *Planner) AlterEnum(s *ast.AlterEnumStmt) *Change {
 	if oid := d.findType(s.Name); oid != 0 && d.names.Catalog.Enum(oid) == nil {
 		d.failf(-1, pgerr.WrongObjectType, "%s is not an enum", d.typeText(oid))
 	}
@@ -59,15 +59,8 @@ func (d *Planner) AlterEnum(s *ast.AlterEnumStmt, relabel func(f *catalog.Functi
 		}
 		values[at].Label = s.NewLabel
 		d.Edit.Type(t.OID).Enum = types.NewEnum(values)
-		after, escaped := d.Edit.Draft(), strings.ContainsAny(s.OldLabel, `'"\`)
-		for _, f := range d.names.Catalog.Functions() {
-			if !f.Atomic || f.Extension != 0 || !escaped && !strings.Contains(f.Body, s.OldLabel) {
-				continue
-			}
-			if body := relabel(f, d.names.Catalog, after); body != f.Body {
-				d.Edit.Function(uint32(f.OID)).Body = body
-			}
-		}
+		plain := s.OldLabel[:strings.IndexAny(s.OldLabel+`"`, `'"\`)] // The rest may be escaped in a constant.
+		d.keepBodies(d.Edit.Draft(), plain)
 		return d.Finish()
 	}
 	d.checkLabel(s.NewLabel)

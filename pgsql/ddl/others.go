@@ -43,7 +43,7 @@ func (d *Planner) ViewOf(query string) (_ *catalog.View, _ *tree.Query, err erro
 	defer lookup.Recover(&err)
 	opt := d.names.Options
 	opt.Defines = true
-	own := New(analyze.New("CREATE VIEW v AS "+query, opt, analyze.Statement))
+	own := New(analyze.New("CREATE VIEW v AS "+query, opt, analyze.Statement), d.laterBody)
 	stmts, err := parse.Parse(own.names.SQL)
 	d.names.Check(-1, err)
 	sel := stmts[0].Stmt.(*ast.ViewStmt).Query

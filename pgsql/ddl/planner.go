@@ -11,8 +11,9 @@ import (
 // Planner plans one statement about the schema. It holds the change while it is made: the edit of
 // the catalog, and the operations by which SQLite's tables follow it.
 type Planner struct {
-	analyzer *analyze.Analyzer
-	names    *lookup.Names // the analyzer's
+	analyzer  *analyze.Analyzer
+	names     *lookup.Names // the analyzer's
+	laterBody LaterBody
 
 	Edit         *catalog.Edit
 	ops          []Op
@@ -22,6 +23,7 @@ type Planner struct {
 	work         Work
 	unattended   bool     // the log may get the operations without the work
 	refiled      []uint32 // Change.Refiled
+	respelled    []uint32 // Change.Respelled
 	reshapes     bool     // columns are added, dropped or renamed
 	createsTable bool     // the statement is CREATE TABLE, with or without AS
 
@@ -36,10 +38,13 @@ type Planner struct {
 	materialized *catalog.View
 }
 
+// LaterBody returns a text that means in a later catalog what a body with RETURN or BEGIN ATOMIC means in an earlier one.
+type LaterBody func(f *catalog.Function, before, after *catalog.Catalog) string
+
 // New begins a change of the schema.
-func New(a *analyze.Analyzer) *Planner {
+func New(a *analyze.Analyzer, laterBody LaterBody) *Planner {
 	a.Names().Options.ChangesSchema = true
-	d := &Planner{analyzer: a, names: a.Names(), Edit: a.Names().Catalog.Edit()}
+	d := &Planner{analyzer: a, names: a.Names(), laterBody: laterBody, Edit: a.Names().Catalog.Edit()}
 	d.names.Edit = d.Edit
 	if oids := d.names.Options.OIDs; oids != nil {
 		d.Edit.Take(oids)

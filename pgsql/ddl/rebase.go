@@ -136,7 +136,7 @@ func (d *Planner) followInlined(ran *catalog.Catalog, own, others []uint32) (com
 func (d *Planner) in(cat *catalog.Catalog) *Planner {
 	options := d.names.Options
 	options.Catalog, options.SkipBodies = cat, true // A quoted body may name what only another search path finds.
-	return New(analyze.New("", options, analyze.CatalogText))
+	return New(analyze.New("", options, analyze.CatalogText), d.laterBody)
 }
 
 // bodiesIn returns those of the declared functions that some expressions over a table take in. called tells that one of these needs a session.

@@ -93,7 +93,7 @@ func (d *Planner) reshapeColumn(is, r *catalog.Relation, c *catalog.Column, sett
 		fields = types.AppendRecord(fields, types.AppendRecordField(nil, types.RecordField{Name: field.Name, Type: field.Type, Typmod: field.Typmod}), from)
 	}
 	if r.Kind != catalog.KindTable || settled || d.alter(r.OID).reliesOnFields(c, kept == len(before)) {
-		d.fail(-1, refusal.WithHint("Drop the column's default, the expressions and foreign keys over it, or its materialized view, and make them again afterwards."))
+		d.fail(-1, refusal.WithHint("Drop the expressions and foreign keys over the column, or its materialized view, and make them again afterwards."))
 	}
 	t := d.alter(r.OID)
 	v := t.values[c.Num]
@@ -120,7 +120,7 @@ func (t *alteration) reliesOnFields(c *catalog.Column, grows bool) bool {
 	refers := func(k *catalog.Constraint) bool {
 		return k.Kind == catalog.ForeignKey && slices.Contains(k.Columns, c.Num) || k.Kind == catalog.Check && relies(k.Expr)
 	}
-	return makesRows(t.names.Catalog.DefaultOf(c)) || t.r.Key != nil && t.inPartitionKey(t.r, c) || slices.ContainsFunc(t.r.Constraints, refers) ||
+	return t.r.Key != nil && t.inPartitionKey(t.r, c) || slices.ContainsFunc(t.r.Constraints, refers) ||
 		slices.ContainsFunc(t.names.Catalog.Domain(c.Domain).Checks(), func(k *catalog.Constraint) bool { return !grows || makesRows(k.Expr) }) ||
 		slices.ContainsFunc(t.r.Columns, func(other *catalog.Column) bool {
 			return other.Generated != 0 && !other.Dropped && relies(other.Default)
@@ -143,7 +143,6 @@ func (d *Planner) checkRowTypes(next *catalog.Catalog, changed []*catalog.Relati
 			}
 		}
 		d.checkViewsOf(next, r)
-		d.checkConstantsOf(next, r)
 	}
 }
 
@@ -175,19 +174,6 @@ func (d *Planner) checkViewsOf(next *catalog.Catalog, r *catalog.Relation) {
 		if analyzed(next, func(a *analyze.Analyzer) { a.StoredQuery(view.View.SQL) }) != nil {
 			d.fail(-1, pgerr.Unsupported("changing the attributes of type %s that view \"%s\" relies on is not supported", r.Name, view.Name).
 				WithHint("Drop the view first, and create it again afterwards."))
-		}
-	}
-}
-
-// checkConstantsOf refuses to drop an attribute while the catalog has the text of a constant with such rows. That text has its fields by position.
-func (d *Planner) checkConstantsOf(next *catalog.Catalog, r *catalog.Relation) {
-	if !slices.ContainsFunc(d.names.Catalog.RelationByOID(r.OID).LiveColumns(), func(c *catalog.Column) bool { return r.Columns[c.Num-1].Dropped }) {
-		return
-	}
-	for _, user := range next.Relations() {
-		if !user.System && next.HasConstantOf(user, r.OID) {
-			d.fail(-1, pgerr.Unsupported("dropping an attribute of type %s is not supported while \"%s\" has a constant of that type", r.Name, user.Name).
-				WithHint("Drop the view, default or constraint with that constant first, and create it again afterwards."))
 		}
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/analyze/lookup"
 	"polyreme/pgsql/analyze/typeconv"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
@@ -17,7 +16,7 @@ import (
 
 // createFunction plans CREATE FUNCTION and CREATE PROCEDURE.
 func (a planner) createFunction(s *ast.CreateFunctionStmt) *Statement {
-	change, f := ddl.New(a.analyzer).CreateFunction(s, func(f *catalog.Function, cat *catalog.Catalog) { a.bindBody(s, f, cat) })
+	change, f := a.ddl().CreateFunction(s, func(f *catalog.Function, cat *catalog.Catalog) { a.bindBody(s, f, cat) })
 	st := a.schemaChange(change)
 	st.Function = f
 	st.Tag = "CREATE " + strings.ToUpper(f.Word())

@@ -60,7 +60,11 @@ func (a planner) bindBody(s *ast.CreateFunctionStmt, f *catalog.Function, cat *c
 // BindStoredBody gives bindings to a body that an earlier release has stored without any. They record what a call would take its names to
 // mean now, so no result changes, and the text stays as it is. After an error the edit is unchanged.
 func BindStoredBody(edit *catalog.Edit, f *catalog.Function) error {
-	binder, whole, err := bindStored(edit.Base(), f)
+	body, err := parse.Parse(f.Body)
+	if err != nil {
+		return err
+	}
+	binder, whole, err := bindStored(edit.Base(), f, body)
 	if err != nil {
 		return err
 	} else if !whole {
@@ -73,44 +77,58 @@ func BindStoredBody(edit *catalog.Edit, f *catalog.Function) error {
 }
 
 // bindStored is bodyCheck.bind for the body that a function has.
-func bindStored(cat *catalog.Catalog, f *catalog.Function) (_ *lookup.Binder, whole bool, err error) {
-	body, err := parse.Parse(f.Body)
-	if err != nil {
-		return nil, false, err
-	}
+func bindStored(cat *catalog.Catalog, f *catalog.Function, body []ast.RawStmt) (_ *lookup.Binder, whole bool, err error) {
 	b := bodyCheck{f: f, catalog: cat}
 	return b.bind(body, f.Body, lookup.Options{Catalog: cat, SearchPath: lookup.CatalogPath, ParamTypes: f.Args, Defines: true, Body: f})
 }
 
-// relabelBody returns the text of a body whose constants have the same values after an enum's label is renamed. A body that fails in any case stays as it is.
-func relabelBody(f *catalog.Function, before, after *catalog.Catalog) string {
-	binder, _, err := bindStored(before, f)
+// laterBody implements ddl.LaterBody for the labels of enums and the attributes of composite types. A body that fails in any case stays as it is.
+func laterBody(f *catalog.Function, before, after *catalog.Catalog) string {
+	body, _ := parse.Parse(f.Body)
+	var constants []*ast.Const
+	var rows []*ast.RowExpr
+	for _, raw := range body {
+		deparse.VisitNodes(raw.Stmt, func(node any) bool {
+			if n, ok := node.(*ast.Const); ok && n.Kind == ast.ConstString {
+				constants = append(constants, n)
+			} else if n, ok := node.(*ast.RowExpr); ok {
+				rows = append(rows, n)
+			}
+			return true
+		})
+	}
+	if len(constants)+len(rows) == 0 {
+		return f.Body
+	}
+	binder, _, err := bindStored(before, f, body)
 	if err != nil {
 		return f.Body
 	}
-	textIn := func(cat *catalog.Catalog, c lookup.MetConstant) string {
-		env := cat.StoredEnv()
-		env.Enum = cat.Enum
-		return string(types.AppendText(nil, c.Type, -1, c.Value, env))
-	}
 	changed := false
-	relabel := func(node any) bool {
-		if n, ok := node.(*ast.Const); ok && n.Kind == ast.ConstString {
-			if c, ok := binder.ConstantAt(n.Pos(), n.Text); ok && types.IsDeclared(c.Type) && textIn(before, c) != textIn(after, c) {
-				n.Text, changed = textIn(after, c), true
+	for _, n := range constants {
+		if c, ok := binder.ConstantAt(n.Pos(), n.Text); ok && types.IsDeclared(c.Type) {
+			if is := constantText(after, c.Type, after.Reshaped(before, c.Type, c.Value)); is != constantText(before, c.Type, c.Value) {
+				n.Text, changed = is, true
 			}
 		}
-		return true
 	}
-	body, _ := parse.Parse(f.Body) // bindStored has parsed it, too.
-	for _, raw := range body {
-		deparse.VisitNodes(raw.Stmt, relabel)
+	for _, n := range rows {
+		if is := catalog.ReshapedFields(before, after, binder.RowAt(n.Pos()), n.Args, ast.Expr(&ast.Const{Kind: ast.ConstNull})); !slices.Equal(is, n.Args) {
+			n.Args, n.Explicit, changed = is, true, true
+		}
 	}
 	if !changed {
 		return f.Body
 	}
 	text, _ := bodyText(body, !strings.HasSuffix(f.Body, ";"))
 	return cmp.Or(text, f.Body)
+}
+
+// constantText returns a value as a body spells it.
+func constantText(cat *catalog.Catalog, oid types.OID, v types.Value) string {
+	env := cat.StoredEnv()
+	env.Enum = cat.Enum
+	return string(types.AppendText(nil, oid, -1, v, env))
 }
 
 // neededBy returns the objects that cannot be dropped while a body has some bindings.

@@ -45,7 +45,7 @@ func allKinds() []kind {
 		changes("CREATE TYPE", (*ddl.Planner).CreateComposite),
 		changes("CREATE TYPE", (*ddl.Planner).CreateBaseType),
 		changes("ALTER TYPE", (*ddl.Planner).AlterBaseType),
-		planned(planner.alterEnum),
+		changes("ALTER TYPE", (*ddl.Planner).AlterEnum),
 		planned(planner.createFunction),
 		changesAs(func(s *ast.AlterFunctionStmt) string { return "ALTER " + objectWord(s.Object) }, (*ddl.Planner).AlterFunction),
 		changes("CREATE AGGREGATE", (*ddl.Planner).CreateAggregate),
@@ -189,8 +189,11 @@ func administers[S ast.Stmt](tag string, change func(admin.Planner, S) *ddl.Chan
 	return administersAs(func(S) string { return tag }, change)
 }
 
-// admin begins a change of the schema for which privileges are checked.
-func (a planner) admin() admin.Planner { return admin.New(ddl.New(a.analyzer)) }
+// ddl begins a change of the schema.
+func (a planner) ddl() *ddl.Planner { return ddl.New(a.analyzer, laterBody) }
+
+// admin begins one for which privileges are checked.
+func (a planner) admin() admin.Planner { return admin.New(a.ddl()) }
 
 func administersAs[S ast.Stmt](tag func(S) string, change func(admin.Planner, S) *ddl.Change) kind {
 	return planned(func(a planner, s S) *Statement {
@@ -249,38 +252,29 @@ func (a planner) authorizedChange(c *ddl.Change) *Statement {
 func (a planner) createSchema(s *ast.CreateSchemaStmt) *Statement {
 	st := &Statement{Kind: Utility}
 	if len(s.Elems) == 0 {
-		st = a.schemaChange(ddl.New(a.analyzer).CreateSchema(s))
+		st = a.schemaChange(a.ddl().CreateSchema(s))
 	}
 	st.Tag = "CREATE SCHEMA"
 	return st
 }
 
-// alterEnum needs only the ownership of the type. The functions that it changes keep their meaning.
-func (a planner) alterEnum(s *ast.AlterEnumStmt) *Statement {
-	p := a.admin()
-	p.Authorize(s)
-	st := a.authorizedChange(p.DDL().AlterEnum(s, relabelBody))
-	st.Tag = "ALTER TYPE"
-	return st
-}
-
 // recompute plans a part of REINDEX, whose privileges the session has checked.
 func (a planner) recompute(s *ast.RecomputeStmt) *Statement {
-	st := a.schemaChange(ddl.New(a.analyzer).Recompute(s.Table))
+	st := a.schemaChange(a.ddl().Recompute(s.Table))
 	st.Tag = "REINDEX"
 	return st
 }
 
 // upkeep plans a part of a command of maintenance, whose privileges the session has checked.
 func (a planner) upkeep(s *ast.UpkeepStmt) *Statement {
-	st := a.schemaChange(ddl.New(a.analyzer).Upkeep(s))
+	st := a.schemaChange(a.ddl().Upkeep(s))
 	st.Tag = "VACUUM"
 	return st
 }
 
 // restoreStats plans a change of statistics, whose privileges the session has checked.
 func (a planner) restoreStats(s *ast.RestoreStatsStmt) *Statement {
-	st := a.schemaChange(ddl.New(a.analyzer).RestoreStats(s))
+	st := a.schemaChange(a.ddl().RestoreStats(s))
 	st.Tag = "ANALYZE"
 	return st
 }
@@ -290,7 +284,7 @@ func (a planner) discard(s *ast.DiscardStmt) *Statement {
 	if s.Target != ast.DiscardTemp {
 		return &Statement{Kind: Utility, Tag: [...]string{"DISCARD ALL", "DISCARD PLANS", "DISCARD SEQUENCES"}[s.Target]}
 	}
-	st := a.schemaChange(ddl.New(a.analyzer).DiscardTemporary())
+	st := a.schemaChange(a.ddl().DiscardTemporary())
 	st.Tag = "DISCARD TEMP"
 	return st
 }

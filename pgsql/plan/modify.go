@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
@@ -270,7 +269,7 @@ func readsLate(q *tree.Query) (reads bool) {
 
 // truncate plans TRUNCATE.
 func (a planner) truncate(s *ast.TruncateStmt) *Statement {
-	change, tables := ddl.New(a.analyzer).Truncate(s)
+	change, tables := a.ddl().Truncate(s)
 	st := a.schemaChange(change)
 	st.Tag = "TRUNCATE TABLE"
 	if !slices.ContainsFunc(tables, func(r *catalog.Relation) bool { return fired(r, catalog.OnTruncate, nil) != nil }) {

@@ -7,7 +7,6 @@ import (
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/analyze/lookup"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/ddl"
 )
 
 // Rebase returns a statement that has run, for the catalog that others have made since. It looks up no name and checks no privilege again.
@@ -30,7 +29,7 @@ func (st *Statement) Rebase(newer *catalog.Catalog, lately catalog.Others) (_ *S
 		return &next, nil
 	}
 	a := newPlanner("", lookup.Options{Catalog: newer, SearchPath: st.path}, analyze.CatalogText)
-	if next.edit, next.Ops, err = ddl.New(a.analyzer).Rebase(st.edit, st.Ops, others); err != nil {
+	if next.edit, next.Ops, err = a.ddl().Rebase(st.edit, st.Ops, others); err != nil {
 		return nil, err
 	}
 	if err := next.edit.CheckBeside(lately); err != nil {

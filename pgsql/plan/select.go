@@ -3,7 +3,6 @@ package plan
 import (
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
@@ -13,7 +12,7 @@ import (
 // selectStatement plans a SELECT, VALUES or set operation.
 func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	if s.Into != nil {
-		st := a.schemaChange(ddl.New(a.analyzer).SelectInto(s))
+		st := a.schemaChange(a.ddl().SelectInto(s))
 		if st.Tag == "" {
 			st.Tag = "CREATE TABLE AS"
 		}

@@ -1,15 +1,12 @@
 package plan
 
-import (
-	"polyreme/pgsql/ddl"
-	"polyreme/pgsql/parse/ast"
-)
+import "polyreme/pgsql/parse/ast"
 
 // subscription plans a statement about one. The session runs it at first, because it may have to ask the publisher.
 func (a planner) subscription(s *ast.SubscriptionStmt) *Statement {
 	st := &Statement{Kind: Utility}
 	if s.Completed {
-		change, errand := ddl.New(a.analyzer).Subscription(s)
+		change, errand := a.ddl().Subscription(s)
 		st = a.schemaChange(change)
 		st.Errand = errand
 	}

@@ -40,7 +40,7 @@ type Restriction = ddl.Restriction
 func Replicate(what *Replica, opt lookup.Options) (*Statement, error) {
 	opt.Catalog = opt.Catalog.Replicated()
 	a := newPlanner("", opt, analyze.CatalogText)
-	return a.finished(func() *Statement { return a.authorizedChange(ddl.New(a.analyzer).Replicate(what)) })
+	return a.finished(func() *Statement { return a.authorizedChange(a.ddl().Replicate(what)) })
 }
 
 // FollowDrops plans what happens to the local relations of a catalog when some objects that they need are dropped with CASCADE. It returns
@@ -67,7 +67,7 @@ func localPlanner(cat *catalog.Catalog) planner {
 func planLocal(cat *catalog.Catalog, change func(*ddl.Planner) *ddl.Change) (*Statement, error) {
 	a := localPlanner(cat)
 	return a.finished(func() *Statement {
-		if c := change(ddl.New(a.analyzer)); c != nil {
+		if c := change(a.ddl()); c != nil {
 			return a.authorizedChange(c)
 		}
 		return nil
@@ -89,7 +89,7 @@ func ForgetLocal(cat *catalog.Catalog) *Statement {
 func DropTemporary(cat *catalog.Catalog, schema string) (*Statement, error) {
 	a := newPlanner("", lookup.Options{Catalog: cat, SearchPath: []string{schema}}, analyze.CatalogText)
 	return a.finished(func() *Statement {
-		c := ddl.New(a.analyzer).DropTemporary()
+		c := a.ddl().DropTemporary()
 		if c == nil {
 			return nil
 		}
@@ -104,7 +104,7 @@ func DropTemporary(cat *catalog.Catalog, schema string) (*Statement, error) {
 func EndTransaction(cat *catalog.Catalog, own string, drop, empty []uint32, dirty func(uint32) bool) (*Statement, error) {
 	a := newPlanner("", lookup.Options{Catalog: cat, SearchPath: []string{own}}, analyze.CatalogText)
 	return a.finished(func() *Statement {
-		c := ddl.New(a.analyzer).EndTransaction(drop, empty, dirty)
+		c := a.ddl().EndTransaction(drop, empty, dirty)
 		if len(c.Ops) == 0 && c.Catalog == nil {
 			return nil
 		}

@@ -13,6 +13,7 @@ import (
 type Binder struct {
 	met       []metName
 	constants []MetConstant
+	rows      map[int]types.OID // by position
 }
 
 // metName is a name that a Binder has met.
@@ -59,13 +60,16 @@ func (b *Binder) ConstantAt(pos int, text string) (found MetConstant, ok bool) {
 	for _, c := range b.constants {
 		if c.Pos != pos || c.Text != text {
 			continue
-		} else if ok && c.Type != found.Type {
+		} else if ok && c.Type != found.Type && found.Type != types.TextOID { // A field of ROW(…) is a text until the row has a type.
 			return found, false
 		}
 		found, ok = c, true
 	}
 	return found, ok
 }
+
+// RowAt returns the composite type that the ROW(…) at a position of the text has got, or 0.
+func (b *Binder) RowAt(pos int) types.OID { return b.rows[pos] }
 
 // bindingName is catalog.Binding.Name for a name with its schema, which may be "".
 func bindingName(schema, name string) string {
@@ -129,5 +133,15 @@ func (l *Names) bindOperator(name ast.Operator, op *builtin.Operator, pos int) {
 func (l *Names) BindConstant(pos int, text []byte, oid types.OID, v types.Value) {
 	if b := l.Options.Binder; b != nil {
 		b.constants = append(b.constants, MetConstant{pos, string(text), oid, v.Clone()})
+	}
+}
+
+// BindRow tells the binder, if there is one, of the composite type that a ROW(…) has got.
+func (l *Names) BindRow(pos int, oid types.OID) {
+	if b := l.Options.Binder; b != nil {
+		if b.rows == nil {
+			b.rows = map[int]types.OID{}
+		}
+		b.rows[pos] = oid
 	}
 }

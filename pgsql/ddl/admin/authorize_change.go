@@ -23,7 +23,7 @@ func (p Planner) AuthorizeChange(change *ddl.Change) {
 		p.useNewTypes(typeExpressions(p.names.Catalog.TypeByOID(types.OID(oid))), typeExpressions(next.TypeByOID(types.OID(oid))))
 		p.useNewTypes(functionExpressions(p.names.Catalog.Function(oid)), functionExpressions(next.Function(oid)))
 		was, is := p.names.Catalog.Owned(oid), next.Owned(oid)
-		if is == nil {
+		if is == nil || slices.Contains(change.Respelled, oid) {
 			continue
 		}
 		p.authorizePlace(next, cmp.Or(was, &catalog.Object{}), is)
