@@ -49,6 +49,11 @@ func TestCopyByRangesOfBlocks(t *testing.T) {
 		end := "'(" + sqltest.Run(c, "SELECT pg_relation_size('t') / current_setting('block_size')::int - 1") + ",65535)'"
 		query := "SELECT count(*) FROM t WHERE ctid BETWEEN '(0,0)' AND "
 		sqltest.Expect(t, c, query+end, want)
+		blocks := sqltest.Run(c, "SELECT pg_relation_size('t') / current_setting('block_size')::int")
+		for _, before := range []string{"< '(%s,0)'", "<= '(%s,0)'", "< '(%s,1)'"} {
+			sqltest.Expect(t, c, "SELECT count(*) FROM t WHERE ctid >= '(0,0)' AND ctid "+fmt.Sprintf(before, blocks), want)
+		}
+		sqltest.Expect(t, c, "SELECT (SELECT count(*) FROM t WHERE ctid < '(1,0)') + (SELECT count(*) FROM t WHERE ctid >= '(1,0)')", "2000")
 		sqltest.Expect(t, c, "DEALLOCATE ALL; PREPARE part AS "+query+"$1; EXECUTE part("+end+")", want)
 		sqltest.Expect(t, c, "BEGIN ISOLATION LEVEL REPEATABLE READ; DECLARE c CURSOR FOR "+query+end+"; FETCH c", want)
 		must(t, c, "ROLLBACK")

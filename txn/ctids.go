@@ -81,23 +81,27 @@ func (t *Transaction) refuseOldCtids(p *plans.Plan) error {
 }
 
 // refuseBlockRanges fails a query for whole blocks of a table that has rows outside of all its blocks. Programs copy a table by such ranges up to
-// pg_relation_size, and would miss these rows. They end each range with the greatest offset, which no row has in PostgreSQL.
+// pg_relation_size, and would miss these rows. They end each range with the greatest offset, or before the first row of the next block. Programs of
+// the second kind often leave their last range open, so only a range that reaches the end of the table fails there.
 func (c *Client) refuseBlockRanges(p *Portal, source resultset.Source) error {
 	const blockSize = 8192 // as the setting says
 	for _, limit := range p.Plan.CtidLimits {
 		bound, table := limit.Value(p.Params), limit.Table
 		end, offset := types.TidParts(bound)
-		if bound.IsNull() || offset != math.MaxUint16 || !table.Stored() || table.System {
+		if bound.IsNull() || offset > 1 && offset != math.MaxUint16 || !table.Stored() || table.System {
 			continue
 		}
 		size, err := c.relationSize("main", table)
 		if err != nil {
 			return err
 		}
-		last, err := lastBlock(source, table)
+		blocks := uint64(max(size/blockSize, 1))
+		last, isRow, err := lastCtid(source, table, bound)
 		if err != nil {
 			return err
-		} else if last > end && last >= uint64(size/blockSize) {
+		}
+		block, _ := types.TidParts(types.IntValue(int64(last)))
+		if last > uint64(bound.Int64()) && block >= blocks && (offset == math.MaxUint16 || end >= blocks && (end == blocks || !isRow)) {
 			return pgerr.Unsupported("reading table \"%s\" by ranges of blocks is not supported", table.Name).
 				WithDetail("Some of its rows have a ctid beyond the size of the table.").WithHint("Split the table by ranges of a key.")
 		}
@@ -105,21 +109,21 @@ func (c *Client) refuseBlockRanges(p *Portal, source resultset.Source) error {
 	return nil
 }
 
-// lastBlock returns the greatest block number among the ctids of a table. Negative keys have the greatest ones.
-func lastBlock(source resultset.Source, table *catalog.Relation) (last uint64, err error) {
+// lastCtid returns the greater of the ctids at both ends of a table, since negative keys have the greatest ones. It also tells whether a row has the ctid bound.
+func lastCtid(source resultset.Source, table *catalog.Relation, bound types.Value) (last uint64, isRow bool, err error) {
 	err = source.Read(func(trees storage.Snapshot) error {
 		rows, err := descriptor.NewTable(table).Open(trees)
-		for _, backward := range []bool{false, true} {
-			found := false
-			if err == nil {
-				found, err = rows.Seek(nil, false, backward)
-			}
-			if found {
-				block, _ := types.TidParts(types.IntValue(rows.RowID()))
-				last = max(last, block)
-			}
+		if err != nil {
+			return err
 		}
+		for _, backward := range []bool{false, true} {
+			if found, err := rows.Seek(nil, false, backward); !found {
+				return err
+			}
+			last = max(last, uint64(rows.RowID()))
+		}
+		isRow, err = storage.Find(rows, []types.Value{bound})
 		return err
 	})
-	return last, err
+	return last, isRow, err
 }

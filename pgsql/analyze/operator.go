@@ -105,7 +105,7 @@ func (a *Analyzer) FinishOp(op *builtin.Operator, args []tree.Expr, pos int) tre
 	if fn := builtin.FunctionByOID(op.Func); fn != nil && fn.Volatility == 'v' {
 		a.names.MarkVolatile()
 	}
-	if v, ok := args[0].(*tree.Var); ok && op.Name == "<=" && v.OID == types.TidOID && v.Entry.Relation != nil && v.Entry.Columns[v.Col].Hidden {
+	if v, ok := args[0].(*tree.Var); ok && (op.Name == "<=" || op.Name == "<") && v.OID == types.TidOID && v.Entry.Relation != nil && v.Entry.Columns[v.Col].Hidden {
 		tables := []*catalog.Relation{v.Entry.Relation}
 		if tables[0].Key != nil {
 			tables = a.names.Catalog.Family(tables[0])

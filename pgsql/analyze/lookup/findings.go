@@ -156,7 +156,7 @@ func (l *Names) Quietly() (end func()) {
 	return func() { l.Found.Notices = notices }
 }
 
-// CtidLimit is the condition ctid <= Bound on a table.
+// CtidLimit is the condition ctid <= Bound, or ctid < Bound, on a table.
 type CtidLimit struct {
 	Table *catalog.Relation
 	Bound tree.Expr
