@@ -16,7 +16,7 @@ import (
 
 // manyRows is a table whose rows do not fit littleMemory, and a function that only a session can run.
 const manyRows = `CREATE TABLE many AS SELECT n, repeat(md5(n::text), 40) AS word FROM generate_series(1, 1000) n;
-	CREATE FUNCTION shout(word text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN upper(word); END'`
+	CREATE FUNCTION shout(word text) RETURNS text IMMUTABLE SECURITY DEFINER LANGUAGE plpgsql AS 'BEGIN RETURN upper(word); END'`
 
 // What a statement keeps for each row goes to a file, and no entry has it.
 func TestStatementsKeepNoRowsInMemory(t *testing.T) {

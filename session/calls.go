@@ -341,14 +341,7 @@ func (h *functionHost) compiled(callee builtin.Callee, args []types.Value) (*com
 	if declared == nil {
 		return nil, nil, errNoFunction(callee.OID)
 	}
-	var actual []types.OID
-	if slices.ContainsFunc(declared.Args, typeconv.IsPolymorphic) {
-		values := make([]types.Value, 0, len(args)/2)
-		for i := 0; i+1 < len(args); i += 2 {
-			actual, values = append(actual, types.OID(args[i].Int64())), append(values, args[i+1])
-		}
-		args = values
-	}
+	actual, args := plpgsql.SplitArguments(declared, args)
 	for i := len(declared.ArgModes) - 1; i >= 0 && declared.Procedure(); i-- {
 		if declared.ArgModes[i] == 'o' { // CALL gives these, too
 			if args = slices.Delete(args, i, i+1); actual != nil {
@@ -372,11 +365,7 @@ func (h *functionHost) compile(cat *catalog.Catalog, declared *catalog.Function,
 	}
 	signature := plpgsql.SignatureOf(cat, declared, h.client.ValueEnv(cat).RegOut(types.RegprocedureOID, int64(declared.OID)), actual)
 	signature.Collation = key.collation
-	compile := plpgsql.Compile
-	if declared.Language == "sql" {
-		compile = plpgsql.CompileSQL
-	}
-	body, err := compile(signature, declared.Body, h)
+	body, err := plpgsql.CompileDeclared(signature, declared, h)
 	if err != nil {
 		return nil, inBody(err, declared.Body)
 	}

@@ -384,7 +384,7 @@ func TestArchiveMendsItself(t *testing.T) {
 func TestStatesUnderWrites(t *testing.T) {
 	withArchive(t, 1, 0, "", func(a *archived) {
 		a.run("postgres", "CREATE DATABASE other", "CREATE DATABASE doomed", "INSERT INTO t SELECT g, repeat('x', 1900) FROM generate_series(1, 10000) g")
-		a.run("other", `CREATE TYPE mood AS ENUM ('sad', 'glad'); CREATE FUNCTION twice(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN 2 * $1; END';
+		a.run("other", `CREATE TYPE mood AS ENUM ('sad', 'glad'); CREATE FUNCTION twice(int) RETURNS int IMMUTABLE SECURITY DEFINER LANGUAGE plpgsql AS 'BEGIN RETURN 2 * $1; END';
 			CREATE TABLE odd(id serial, m mood, doc jsonb, word text, gone int, g int GENERATED ALWAYS AS (id + 1) STORED);
 			CREATE INDEX ON odd USING gin(doc); CREATE INDEX ON odd(lower(word), m) WHERE m > 'sad'; CREATE INDEX ON odd(twice(id));
 			INSERT INTO odd(m, doc, word) SELECT 'glad', jsonb_build_object('k', g), 'W' || g FROM generate_series(1, 200) g;

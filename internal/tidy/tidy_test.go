@@ -38,9 +38,9 @@ var order = strings.Fields(`
 	sqlfsm/treewriter sqlfsm/violation sqlfsm/advisory sqlfsm/xacts sqlfsm/stream sqlfsm/legacy sqlfsm/readers sqlfsm sqlfsm/databases locks archive/store archive
 
 	pgsql/planner/distribution pgsql/tree pgsql/analyze/typeconv pgsql/analyze/lookup
-	pgsql/deparse pgsql/analyze pgsql/ddl pgsql/ddl/admin
-	pgsql/planner/explain pgsql/planner pgsql/plan
-	sqlfsm/replay pgsql/plpgsql archive/restore
+	pgsql/deparse pgsql/analyze pgsql/planner/explain pgsql/planner
+	pgsql/plpgsql pgsql/pure pgsql/ddl pgsql/ddl/admin pgsql/plan
+	sqlfsm/replay archive/restore
 
 	service/sequence service/statistics
 	txn/writebuffer txn/tablewriter txn/plans txn/resultset txn/placeholder txn/deferred txn/local txn/changeset txn/recheck txn/catalogrows txn/rowlocks txn/bulk

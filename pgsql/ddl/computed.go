@@ -6,6 +6,7 @@ import (
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/pure"
 	"polyreme/pgsql/tree"
 	"polyreme/pgwire/pgerr"
 )
@@ -13,7 +14,7 @@ import (
 // Expressions that only the client's node computes
 //
 // COMMIT, the backfill and the checker compute the keys of indexes without a session. So an index that calls a function which needs one is over hidden
-// columns, which the writes to its table fill (catalog.HiddenColumn).
+// columns, which the writes to its table fill (catalog.HiddenColumn). Package pure runs the functions that can do without.
 
 // needsSession tells whether the value of an expression can only be had where a session runs it. The body of
 // a function with SECURITY DEFINER stands in the statements of its owner alone, and so does not count as one
@@ -57,13 +58,49 @@ func Uses(a *analyze.Analyzer, r *catalog.Relation, text string) (nums []int16) 
 	return nums
 }
 
-// indexOnClient tells whether a new index has to be a computed one.
+// indexOnClient is OnClient for the expressions of an index.
 func (d *Planner) indexOnClient(r *catalog.Relation, i *catalog.Index) bool {
 	defer d.analyzer.UsePathFor(r)()
-	return OnClient(d.analyzer, r, i.Where) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return OnClient(d.analyzer, r, key.Expr) })
+	return slices.ContainsFunc(expressionsOf(i), func(text string) bool { return OnClient(d.analyzer, r, text) })
 }
 
-// hideKeys makes an index a computed one, since one of its functions will need a session. The rows get their keys from the function's old body,
+// needsHidden tells whether an index has to be a computed one.
+func (d *Planner) needsHidden(r *catalog.Relation, i *catalog.Index) bool {
+	mayBePure := !i.OrdersAsTree() && !i.HasShapes()        // hideKeys could not follow a later body in these.
+	if setting := d.names.Options.Setting; setting != nil { // The clients have to read a body as package pure does.
+		conforming, _ := setting("standard_conforming_strings")
+		mayBePure = mayBePure && conforming == "on"
+	}
+	path := append(slices.Clip(d.names.Options.SearchPath), r.SchemaName, "public")
+	defer d.analyzer.UsePathFor(r)()
+	defer d.names.Tentatively()()
+	return slices.ContainsFunc(expressionsOf(i), func(text string) (needs bool) {
+		if !OnClient(d.analyzer, r, text) {
+			return false
+		}
+		d.names.WithoutUse(func() {
+			needs = !mayBePure || !pure.Is(d.names.Catalog, path, tree.Expanded(d.analyzer.CatalogExpr(d.analyzer.RelationScope(r), text)))
+		})
+		return needs
+	})
+}
+
+// pureFunctions returns the functions of an index that can do without hidden columns only because these are pure. It returns nil for any
+// other index, and if a function is broken.
+func (d *Planner) pureFunctions(r *catalog.Relation, i *catalog.Index) []*catalog.Function {
+	if called, err := d.bodiesIn(r, i); err == nil && d.indexOnClient(r, i) && !d.needsHidden(r, i) {
+		return called
+	}
+	return nil
+}
+
+// computeAlike tells whether two definitions of a function are sure to give the same results, and are called in the same way.
+func computeAlike(a, b *catalog.Function) bool {
+	return a.Body == b.Body && a.Language == b.Language && a.Strict == b.Strict && a.Definer == b.Definer &&
+		slices.Equal(a.Config, b.Config) && slices.Equal(a.ArgNames, b.ArgNames) && slices.Equal(a.Defaults, b.Defaults) && slices.Equal(a.Bindings, b.Bindings)
+}
+
+// hideKeys makes an index a computed one, since a function is replaced that it calls, or will have to call. The rows get their keys from the function's old body,
 // just as PostgreSQL leaves the entries of the index alone.
 func (d *Planner) hideKeys(r *catalog.Relation, i *catalog.Index, f *catalog.Function) {
 	if i.BRINTree || i.Shapes {

@@ -116,8 +116,12 @@ func (d *Planner) redefineUsers(f *catalog.Function) {
 			if i.Computed || i.Unbuilt || !uses(i.Where) && !slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return uses(key.Expr) }) {
 				continue
 			}
-			var onClient bool
-			if d.names.InCatalog(d.Edit.Draft(), func() { onClient = d.indexOnClient(r, i) }); onClient {
+			called := d.in(d.names.Catalog).pureFunctions(r, i)
+			onClient := called != nil
+			if onClient && (!slices.Contains(called, f) || computeAlike(f, d.Edit.Function(uint32(f.OID)))) {
+				continue
+			}
+			if d.names.InCatalog(d.Edit.Draft(), func() { onClient = onClient || d.indexOnClient(r, i) }); onClient {
 				d.hideKeys(r, i, f)
 			} else if i.Physical != "" {
 				changed := d.Edit.Relation(r.OID)
@@ -135,13 +139,13 @@ func (d *Planner) redefineUsers(f *catalog.Function) {
 	})
 }
 
-// mayTakeIn returns f and the functions in SQL that may have its body in theirs, since they are bound to it or have its name.
+// mayTakeIn returns f and the functions whose calls may bring its body into an expression.
 func (d *Planner) mayTakeIn(f *catalog.Function) map[uint32]bool {
 	found := map[uint32]bool{uint32(f.OID): true}
 	all := d.names.Catalog.Functions()
 	for callees := []*catalog.Function{f}; len(callees) > 0; callees = callees[1:] {
 		for _, other := range all {
-			if other.Language == "sql" && !found[uint32(other.OID)] && d.mayCall(other, callees[0]) {
+			if !found[uint32(other.OID)] && d.mayCall(other, callees[0]) {
 				found[uint32(other.OID)], callees = true, append(callees, other)
 			}
 		}
@@ -149,9 +153,14 @@ func (d *Planner) mayTakeIn(f *catalog.Function) map[uint32]bool {
 	return found
 }
 
-// mayCall tells whether the body of a function in SQL may call another function.
+// mayCall tells whether the defaults of a function, or its body in SQL, may call another function.
 func (d *Planner) mayCall(caller, f *catalog.Function) bool {
-	if !caller.Bound {
+	switch {
+	case slices.Contains(d.names.Catalog.CalledFunctions(strings.Join(caller.Defaults, " ")), uint32(f.OID)):
+		return true
+	case caller.Language != "sql":
+		return false
+	case !caller.Bound:
 		return strings.Contains(strings.ToLower(caller.Body), strings.ToLower(f.Name))
 	}
 	return slices.ContainsFunc(caller.Names, func(n catalog.Named) bool {
@@ -294,7 +303,7 @@ func (d *Planner) AlterFunction(s *ast.AlterFunctionStmt) *Change {
 	if given["rows"] && !f.ReturnsSet {
 		d.failf(-1, pgerr.InvalidParameterValue, "ROWS is not applicable when function does not return a set")
 	}
-	if f.Language == "sql" && (f.Definer != old.Definer || !slices.Equal(f.Config, old.Config) || f.Strict != old.Strict) { // these decide who runs it, and for what
+	if !computeAlike(f, old) {
 		d.redefineUsers(old)
 	}
 	return d.Finish()

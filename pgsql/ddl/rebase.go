@@ -139,25 +139,22 @@ func (d *Planner) in(cat *catalog.Catalog) *Planner {
 	return New(analyze.New("", options, analyze.CatalogText), d.laterBody)
 }
 
-// bodiesIn returns those of the declared functions that some expressions over a table take in. called tells that one of these needs a session.
-func (d *Planner) bodiesIn(r *catalog.Relation, texts ...string) (bodies []string, called bool, err error) {
+// bodiesIn returns those of the declared functions that an index calls or takes in.
+func (d *Planner) bodiesIn(r *catalog.Relation, i *catalog.Index) (bodies []*catalog.Function, err error) {
 	defer lookup.Recover(&err)
 	defer d.analyzer.UsePathFor(r)()
-	var visit func(x tree.Expr) bool
-	visit = func(x tree.Expr) bool {
+	visit := func(x tree.Expr) bool {
 		if call, ok := x.(*tree.Call); ok && d.names.Catalog.Function(uint32(call.Fn.OID)) != nil {
-			bodies = append(bodies, d.names.Catalog.Function(uint32(call.Fn.OID)).Body)
-			tree.Walk(call.Body, visit)
+			bodies = append(bodies, d.names.Catalog.Function(uint32(call.Fn.OID)))
 		}
 		return true
 	}
-	for _, text := range texts {
+	for _, text := range expressionsOf(i) {
 		if text != "" {
-			called = called || OnClient(d.analyzer, r, text)
 			tree.Walk(d.analyzer.CatalogExpr(d.analyzer.RelationScope(r), text), visit)
 		}
 	}
-	return bodies, called, nil
+	return bodies, nil
 }
 
 func expressionsOf(i *catalog.Index) []string {
@@ -183,16 +180,17 @@ func (d *Planner) followDefinition(table uint32, from, to *catalog.Catalog) (com
 		if old.IndexByOID(i.OID) == nil || !descriptor.Evaluates(i) {
 			continue
 		}
-		was, _, err := then.bodiesIn(old, expressionsOf(old.IndexByOID(i.OID))...)
+		was, err := then.bodiesIn(old, old.IndexByOID(i.OID))
 		if err != nil { // No DDL could have built the index anew before, either.
 			continue
 		}
-		is, called, err := now.bodiesIn(r, expressionsOf(i)...)
-		if d.names.Check(-1, err); called {
+		is, err := now.bodiesIn(r, i)
+		if d.names.Check(-1, err); slices.EqualFunc(was, is, computeAlike) {
+			continue
+		} else if now.needsHidden(r, i) {
 			return false
-		} else if !slices.Equal(was, is) {
-			d.ops = append(append(d.ops, d.dropEntriesOps(i)...), now.indexOp(r, i))
 		}
+		d.ops = append(append(d.ops, d.dropEntriesOps(i)...), now.indexOp(r, i))
 	}
 	if len(d.ops) > before {
 		d.Edit.Relation(table)

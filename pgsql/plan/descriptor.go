@@ -9,8 +9,10 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/descriptor"
+	"polyreme/pgsql/effect"
 	queryplanner "polyreme/pgsql/planner"
 	"polyreme/pgsql/planner/distribution"
+	"polyreme/pgsql/pure"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 )
@@ -104,6 +106,9 @@ func keyFormula(options lookup.Options, table *catalog.Relation, index *catalog.
 		c := columns[i]
 		return a.analyzer.WithCollation(&tree.Param{Base: tree.Typed(c.Type, c.Typmod, -1), Num: i + 1}, c.Collation)
 	})
+	if tree.EffectsOf(x).Has(effect.Calls) {
+		return pure.Formula(options.Catalog, a.function(x)), reads, nil
+	}
 	return a.function(x), reads, nil
 }
 

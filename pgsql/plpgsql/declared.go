@@ -107,3 +107,22 @@ func (f *Function) Outdated(cat *catalog.Catalog) bool {
 	}
 	return slices.ContainsFunc(f.copied, func(oid types.OID) bool { return oid != 0 && cat.TypeByOID(oid) == nil })
 }
+
+// CompileDeclared is Compile or CompileSQL, by the language of a function.
+func CompileDeclared(s *Signature, f *catalog.Function, in Types) (*Function, error) {
+	if f.Language == "sql" {
+		return CompileSQL(s, f.Body, in)
+	}
+	return Compile(s, f.Body, in)
+}
+
+// SplitArguments takes apart those of a builtin.FunctionCaller. actual is nil unless the function is polymorphic.
+func SplitArguments(f *catalog.Function, args []types.Value) (actual []types.OID, values []types.Value) {
+	if !slices.ContainsFunc(f.Args, typeconv.IsPolymorphic) {
+		return nil, args
+	}
+	for i := 0; i+1 < len(args); i += 2 {
+		actual, values = append(actual, types.OID(args[i].Int64())), append(values, args[i+1])
+	}
+	return actual, values
+}

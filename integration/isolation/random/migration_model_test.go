@@ -13,6 +13,7 @@ import (
 const migrationSchema = `
 CREATE TYPE pair AS (a int, b int);
 CREATE FUNCTION number_of(v text) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN length(v) + ascii(right(v, 1)); END';
+CREATE FUNCTION impure(v text) RETURNS int IMMUTABLE SECURITY DEFINER LANGUAGE plpgsql AS 'BEGIN RETURN length(v) + ascii(right(v, 1)); END';
 CREATE FUNCTION seven() RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN 7; END';
 CREATE TABLE keyed (id int PRIMARY KEY, n int, s text);
 CREATE TABLE named (id numeric PRIMARY KEY, n int, p pair);

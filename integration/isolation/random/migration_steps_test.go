@@ -241,8 +241,9 @@ func (m *migration) index(t *table) {
 		m.say("CREATE INDEX %s ON %s USING gin ((ARRAY[id::int %% 4]))", name, t.name)
 		m.say("SELECT id FROM %s WHERE ARRAY[id::int %% 4] @> '{1}'", t.name)
 	default:
-		m.say("CREATE INDEX %s ON %s (number_of(id::text))", name, t.name)
-		m.say("SELECT id, %s FROM %s WHERE number_of(id::text) > 51", number, t.name)
+		key := pick(m.chance, "number_of(id::text)", "impure(id::text)")
+		m.say("CREATE INDEX %s ON %s (%s)", name, t.name, key)
+		m.say("SELECT id, %s FROM %s WHERE %s > 51", number, t.name, key)
 	}
 }
 

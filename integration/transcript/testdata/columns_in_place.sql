@@ -82,7 +82,7 @@ ALTER TABLE t ADD id serial PRIMARY KEY;
 SELECT count(DISTINCT id) FROM t;
 
 -- Beside an index over an own function, and an inverted one.
-CREATE FUNCTION twice(n int) RETURNS int LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN 2 * n; END';
+CREATE FUNCTION twice(n int) RETURNS int LANGUAGE plpgsql IMMUTABLE SECURITY DEFINER AS 'BEGIN RETURN 2 * n; END';
 CREATE TABLE u (id int PRIMARY KEY, n int, tags text[], word varchar(5));
 INSERT INTO u VALUES (1, 1, '{x}', 'one'), (2, 2, '{y}', 'two');
 CREATE UNIQUE INDEX u_twice ON u (twice(n));

@@ -1,10 +1,10 @@
 -- Functions in PL/pgSQL, and those in SQL that read tables, in the definitions of tables, domains and indexes.
 CREATE SCHEMA in_definitions;
 SET search_path = in_definitions;
-CREATE FUNCTION even(n int) RETURNS bool LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN RETURN n % 2 = 0; END $$;
-CREATE FUNCTION twice(n int) RETURNS int LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN RETURN 2 * n; END $$;
-CREATE FUNCTION fold(s text) RETURNS text LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN RETURN lower(coalesce(s, 'none')); END $$;
-CREATE FUNCTION tenth(n int) RETURNS numeric LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN RETURN round(10.0 / n, 2); END $$;
+CREATE FUNCTION even(n int) RETURNS bool LANGUAGE plpgsql IMMUTABLE SECURITY DEFINER AS $$ BEGIN RETURN n % 2 = 0; END $$;
+CREATE FUNCTION twice(n int) RETURNS int LANGUAGE plpgsql IMMUTABLE SECURITY DEFINER AS $$ BEGIN RETURN 2 * n; END $$;
+CREATE FUNCTION fold(s text) RETURNS text LANGUAGE plpgsql IMMUTABLE SECURITY DEFINER AS $$ BEGIN RETURN lower(coalesce(s, 'none')); END $$;
+CREATE FUNCTION tenth(n int) RETURNS numeric LANGUAGE plpgsql IMMUTABLE SECURITY DEFINER AS $$ BEGIN RETURN round(10.0 / n, 2); END $$;
 CREATE TABLE counter (n int);
 INSERT INTO counter VALUES (0);
 CREATE FUNCTION tick() RETURNS int LANGUAGE sql AS $$ UPDATE counter SET n = n + 1 RETURNING n $$;
@@ -185,8 +185,8 @@ DROP FUNCTION loud;
 DROP FUNCTION loud CASCADE;
 INSERT INTO big VALUES (0);
 DROP TABLE big;
-CREATE FUNCTION words(s text) RETURNS text[] LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN RETURN string_to_array(s, ' '); END $$;
-CREATE FUNCTION span(n int) RETURNS int4range LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN RETURN int4range(n, n + 5); END $$;
+CREATE FUNCTION words(s text) RETURNS text[] LANGUAGE plpgsql IMMUTABLE SECURITY DEFINER AS $$ BEGIN RETURN string_to_array(s, ' '); END $$;
+CREATE FUNCTION span(n int) RETURNS int4range LANGUAGE plpgsql IMMUTABLE SECURITY DEFINER AS $$ BEGIN RETURN int4range(n, n + 5); END $$;
 CREATE TABLE docs (n int, body text, EXCLUDE USING gist (span(n) WITH &&));
 INSERT INTO docs VALUES (0, 'a b'), (10, 'b c');
 CREATE INDEX ON docs USING gin (words(body));

@@ -48,7 +48,7 @@ INSERT INTO u (s) VALUES ('c') RETURNING id;
 SELECT id FROM u WHERE lower(s) > 'a' ORDER BY lower(s);
 
 -- No stored definition has a partition key, so that may call any immutable function.
-CREATE FUNCTION bucket(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN n % 3; END';
+CREATE FUNCTION bucket(n int) RETURNS int IMMUTABLE SECURITY DEFINER LANGUAGE plpgsql AS 'BEGIN RETURN n % 3; END';
 CREATE TABLE p (n int) PARTITION BY LIST (bucket(n));
 CREATE TABLE p0 PARTITION OF p FOR VALUES IN (0);
 INSERT INTO p VALUES (1);
