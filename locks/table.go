@@ -223,7 +223,7 @@ func (t *Table) takeItem(o *owner, it Item, r *Request) (next Item, busy, passin
 		}
 	}
 	// PostgreSQL 15 refuses NOWAIT where others wait for a table, even if this owner is whom they wait for.
-	if l := t.locks[it.Key]; r.Wait == Fail && !r.Jumps && it.Key.Scope == WholeTable && l != nil && !l.heldBy(o, it.Mode) && l.awaitedAgainst(it.Mode) {
+	if l := t.locks[it.Key]; r.Wait == Fail && !r.Jumps && it.Key.Scope == WholeTable && l != nil && !l.heldBy(o, it.Mode) && awaitedAgainst(l.queue, it.Mode) {
 		return it, true, false
 	}
 	// As in PostgreSQL, a row that can be shared with its holders is, whoever waits for it.
@@ -236,8 +236,7 @@ func (t *Table) take(o *owner, it Item, fair bool) bool {
 	if l.heldByOthers(o)&conflicts[it.Mode] != 0 && !(t.mayInherit(o, l) && (l.heldBy(o, it.Mode) || t.onlyHeirsWait(l))) {
 		return false
 	}
-	// Who holds the lock in a weaker mode does not queue behind those who wait for it.
-	if fair && o.holds[it.Key] == nil && l.awaitedAgainst(it.Mode) {
+	if fair && awaitedAgainst(l.queue[:l.placeFor(o, it.Mode)], it.Mode) {
 		return false
 	}
 	t.hold(l, o, it.Mode)
@@ -266,9 +265,24 @@ func (l *lock) heldBy(o *owner, m Mode) bool {
 	return at >= 0 && l.holders[at].modes&m.bit() != 0
 }
 
-// awaitedAgainst tells whether somebody waits for the lock in a mode that excludes another.
-func (l *lock) awaitedAgainst(m Mode) bool {
-	return slices.ContainsFunc(l.queue, func(w *waiter) bool { return w.mode.Excludes(m) })
+// awaitedAgainst tells whether one of some waiters wants a mode that excludes another.
+func awaitedAgainst(queue []*waiter, m Mode) bool {
+	return slices.ContainsFunc(queue, func(w *waiter) bool { return w.mode.Excludes(m) })
+}
+
+// placeFor returns where an owner joins the queue for a mode. One that holds the lock already goes first. For a table it goes only before the first
+// waiter whom it holds up, as in PostgreSQL: transactions that read and then write would otherwise starve CREATE INDEX.
+func (l *lock) placeFor(o *owner, m Mode) int {
+	if len(l.queue) == 0 || o.holds[l.key] == nil {
+		return len(l.queue)
+	}
+	held := l.holders[l.holding(o)].modes
+	if l.key.Scope != WholeTable || m > AccessExclusive || held&m.bit() != 0 {
+		return 0
+	} else if at := slices.IndexFunc(l.queue, func(w *waiter) bool { return held&conflicts[w.mode] != 0 }); at >= 0 {
+		return at
+	}
+	return len(l.queue)
 }
 
 // heldByOthers returns the modes in which others than o hold the lock.
@@ -312,11 +326,7 @@ func (t *Table) lapse(o *owner) {
 func (t *Table) enqueue(o *owner, it Item, g *Grant) *waiter {
 	l := t.locks[it.Key]
 	w := &waiter{owner: o, lock: l, mode: it.Mode, grant: g, over: make(chan struct{})}
-	at := len(l.queue)
-	if o.holds[it.Key] != nil {
-		at = 0
-	}
-	l.queue, o.waiter = slices.Insert(l.queue, at, w), w
+	l.queue, o.waiter = slices.Insert(l.queue, l.placeFor(o, it.Mode), w), w
 	if t.deadlocked(o) {
 		t.dequeue(w)
 		return nil
