@@ -21,6 +21,15 @@ import (
 // portal gets another plan, and the locks of that. The children and partitions that it needs come last. While
 // it waits for one of them it keeps those that it has found, as in PostgreSQL.
 func (c *Client) Admit(ctx context.Context, p *Portal) error {
+	first := !c.tx.hasSnapshot()
+	err := c.lockRelations(ctx, p)
+	if err == nil && first && c.tx.hasSnapshot() && !c.tx.changesSchema() {
+		c.tx.kept.dropIfUnfit(p.Plan)
+	}
+	return err
+}
+
+func (c *Client) lockRelations(ctx context.Context, p *Portal) error {
 	c.notePlan(p.Plan)
 	if p.Plan.LooksUpNames && c.tx.hasSnapshot() { // No snapshot holds for names.
 		if err := c.planForNewest(ctx, p); err != nil {
@@ -99,7 +108,7 @@ func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.It
 			return err
 		}
 	}
-	first, waits := !c.tx.hasSnapshot(), c.waits
+	waits := c.waits
 	if err := c.lockBehindSnapshot(ctx, p.Plan, items); err != nil {
 		return err
 	}
@@ -117,9 +126,6 @@ func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.It
 	}
 	if names == 0 && c.waits != waits {
 		err = p.Plan.NameTaken(err)
-	}
-	if err == nil && first && c.tx.hasSnapshot() && !c.tx.changesSchema() {
-		c.tx.kept.dropIfUnfit(p.Plan)
 	}
 	return err
 }
