@@ -38,12 +38,13 @@ type Sender struct {
 	sent           int
 	last, followed raftlog.Index // of the last piece, and of the one that all nodes must have applied at the next wait
 	fastest        time.Duration // that a piece has taken
+	shares         bool          // others have written between its entries, so there is somebody to pause for
 }
 
 // Begin has the log apply the operations that begin a build of about so many bytes. What some disk has no room for is
 // refused now, and not when it has taken the room of other writes.
 func (s *Sender) Begin(ctx context.Context, operations []raftlog.Operation, bytes int64) error {
-	_, _, err := s.Log.Apply(ctx, &raftlog.Entry{ChangesSchema: true, Grows: !s.Frees, Dirties: bytes, Operations: operations})
+	_, err := s.apply(ctx, &raftlog.Entry{ChangesSchema: true, Grows: !s.Frees, Dirties: bytes, Operations: operations})
 	return err
 }
 
@@ -82,16 +83,22 @@ func (s *Sender) Piece(ctx context.Context, op raftlog.Operation) (result raftlo
 		s.followed = s.last
 	}
 	began := time.Now()
-	if result, s.last, err = s.Log.Apply(ctx, &raftlog.Entry{Costly: true, Grows: !s.Frees, Operations: []raftlog.Operation{op}}); err == nil {
+	if result, err = s.apply(ctx, &raftlog.Entry{Costly: true, Grows: !s.Frees, Operations: []raftlog.Operation{op}}); err == nil {
 		s.yield(ctx, time.Since(began))
 	}
+	return result, err
+}
+
+func (s *Sender) apply(ctx context.Context, e *raftlog.Entry) (raftlog.Result, error) {
+	result, index, err := s.Log.Apply(ctx, e)
+	s.shares, s.last = s.shares || s.last != 0 && index > s.last+1, index
 	return result, err
 }
 
 // yield follows a piece that has taken some time.
 func (s *Sender) yield(ctx context.Context, took time.Duration) {
 	s.fastest = min(cmp.Or(s.fastest, took), took)
-	if queued := took - s.fastest; queued > queueingMax {
+	if queued := took - s.fastest; queued > queueingMax && s.shares {
 		select {
 		case <-time.After(min(2*queued, pauseMax)):
 		case <-ctx.Done():

@@ -54,9 +54,17 @@ func TestSenderYieldsToOtherWriters(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := new(recorder)
 		s := Sender{Log: log}
-		for _, k := range []struct{ takes, pause time.Duration }{
-			{40 * time.Millisecond, 0}, {50 * time.Millisecond, 0}, {70 * time.Millisecond, 60 * time.Millisecond}, {time.Second, pauseMax},
+		for _, k := range []struct {
+			others       int
+			takes, pause time.Duration
+		}{
+			{0, 40 * time.Millisecond, 0},
+			{0, time.Second, 0},
+			{1, 50 * time.Millisecond, 0},
+			{0, 70 * time.Millisecond, 60 * time.Millisecond},
+			{0, time.Second, pauseMax},
 		} {
+			log.entries = append(log.entries, make([]*raftlog.Entry, k.others)...)
 			began := time.Now()
 			log.takes = k.takes
 			if _, err := s.Piece(t.Context(), sqlfsm.Build(7).Drop()); err != nil || time.Since(began) != k.takes+k.pause {
