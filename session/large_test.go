@@ -60,6 +60,27 @@ func TestLargeTransactionsHaveShortEntries(t *testing.T) {
 	})
 }
 
+// The new keys of a replaced table get their places among the stored ones.
+func TestIndexesAfterLargeWrites(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		replaced := duringPieces(c, func() {})
+		for _, key := range []string{"PRIMARY KEY", "UNIQUE"} {
+			must(t, conn, `DROP TABLE IF EXISTS d; CREATE TABLE d (id int `+key+`, n int); CREATE INDEX ON d (n DESC); CREATE INDEX ON d (abs(n)) WHERE id > -9;
+				INSERT INTO d SELECT 2 * g, nullif(g % 50, 3) FROM generate_series(-999, 999) g`)
+			replaced.Store(0)
+			must(t, conn, `BEGIN; INSERT INTO d SELECT 6 * g + 1, nullif(g % 70, 4) FROM generate_series(-400, 400) g; UPDATE d SET n = -n WHERE id % 5 = 0;
+				SAVEPOINT s; UPDATE d SET n = 0 WHERE id < 0; ROLLBACK TO s; COMMIT; SET enable_seqscan = off`)
+			for _, where := range []string{"n > -99", "n IN (-69, -5, 0, 69)", "n IS NULL", "abs(n) = 10 AND id > -9", "id > 1990"} {
+				const sums = "SELECT (count(*), sum(id), sum(id * n)) FROM "
+				sqltest.Expect(t, conn, sums+"d WHERE "+where, sqltest.Run(conn, sums+"(TABLE d OFFSET 0) d WHERE "+where))
+			}
+			if replaced.Load() != 1 {
+				t.Errorf("with %s the table was not replaced", key)
+			}
+		}
+	})
+}
+
 // The indexes of a replaced table lose the entries of just the rows that are gone.
 func TestIndexesAfterALargeDelete(t *testing.T) {
 	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {

@@ -10,7 +10,6 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
-	"polyreme/txn/writebuffer"
 )
 
 // Copy is a table that goes ahead whole.
@@ -21,32 +20,8 @@ type Copy struct {
 	Definitions map[string]string
 	// Trees show its rows under their lasting rowids.
 	Trees storage.Snapshot
-	// Unchanged are those of the indexes that are as in Stored, but for the entries of deleted rows. Their keys need not be computed and sorted.
-	Unchanged []*descriptor.Index
-	Stored    storage.Snapshot
-	deleted   rowSet
-}
-
-// rowSet has a bit for each of some rowids, in groups of 64.
-type rowSet map[int64]uint64
-
-// rowGroupsMax bounds a rowSet to about 10 MB.
-const rowGroupsMax = 1 << 18
-
-func (s rowSet) has(rowid int64) bool { return s[rowid>>6]>>(rowid&63)&1 != 0 }
-func (s rowSet) add(rowid int64)      { s[rowid>>6] |= 1 << (rowid & 63) }
-
-// listDeleted finds the deleted rows among the versions of the table before some place. If these rows are too many, all keys have to be sorted after all.
-func (c *Copy) listDeleted(rows *writebuffer.Table, end writebuffer.Seq) error {
-	c.deleted = rowSet{}
-	return rows.Scan(0, end, func(v *writebuffer.Version) error {
-		if len(c.deleted) == rowGroupsMax {
-			c.Unchanged = nil
-		} else if v.Deleted() {
-			c.deleted.add(v.RowID)
-		}
-		return nil
-	})
+	// kept has the indexes whose stored entries are right for most rows. The keys of these rows need not be computed and sorted.
+	kept map[*descriptor.Index]keptIndex
 }
 
 // AddCopies keeps the records of some tables and of their indexes, and returns the replacement that they are for, without its build. env computes
@@ -93,35 +68,13 @@ func (c Copy) listRows(l *Lister, columns []string, env *builtin.Env) error {
 }
 
 func (c Copy) listKeys(l *Lister, index *descriptor.Index, env *builtin.Env) error {
-	if slices.Contains(c.Unchanged, index) {
-		return c.listStored(l, index.Tree, env)
-	}
 	take := func(record []types.Value) error { return l.Add(0, record...) }
-	if index.Tree.Inverted {
+	if kept, ok := c.kept[index]; ok {
+		return kept.each(index, env, take)
+	} else if index.Tree.Inverted {
 		return index.EachPosting(c.Trees, env, take)
 	}
 	return index.EachEntry(c.Trees, env, nil, take)
-}
-
-// listStored lists the records of a stored index. Each has its keys, and then a rowid or a posting.
-func (c Copy) listStored(l *Lister, index *storage.Tree, env *builtin.Env) error {
-	entries, err := c.Stored.Open(index, storage.Fetching)
-	if err != nil {
-		return err
-	}
-	record := make([]types.Value, len(index.Keys)+1)
-	more, err := entries.Seek(nil, false, false)
-	for ; more; more, err = entries.Step(false) {
-		if err := cmp.Or(env.Meter().Charge(entryWork), entries.Keys(record)); err != nil {
-			return err
-		} else if c.deleted.has(record[len(index.Keys)].Int64()) {
-			continue
-		}
-		if err := l.Add(0, record...); err != nil {
-			return err
-		}
-	}
-	return err
 }
 
 // Renumbered returns some trees in which a scan of a whole table gives other rowids.

@@ -107,23 +107,45 @@ func (s Survey) Copy(cat *catalog.Catalog, table *catalog.Relation, newest *sqlf
 	if err != nil {
 		return c, err
 	}
-	c.Table, c.Trees = descriptor.NewTable(table), Renumbered(trees, s.Changes.Lasting(s.Changes.Table(table), last))
+	lasting := s.Changes.Lasting(s.Changes.Table(table), last)
+	c.Table, c.Trees = descriptor.NewTable(table), Renumbered(trees, lasting)
 	for _, def := range table.Indexes {
 		if def.Physical != "" {
 			index, err := plan.DescribeIndex(cat, table, def)
 			if err != nil {
 				return c, err
 			}
-			if c.Indexes = append(c.Indexes, index); s.Changes.OnlyThins(index) {
-				c.Unchanged, c.Stored = append(c.Unchanged, index), writebuffer.Stored(trees)
-			}
+			c.Indexes = append(c.Indexes, index)
 		}
 	}
-	if rows := s.Changes.Table(table); rows != nil && slices.ContainsFunc(c.Unchanged, func(i *descriptor.Index) bool { return !s.Changes.LeavesIndex(i) }) {
-		if err := c.listDeleted(rows, s.Changes.Rows.End()); err != nil {
-			return c, err
-		}
+	if c.kept, err = s.keptIndexes(c.Indexes, trees, lasting); err != nil {
+		return c, err
 	}
 	c.Definitions, err = s.definitions(newest, table)
 	return c, err
+}
+
+// keptIndexes returns Copy.kept for the indexes of one table.
+func (s Survey) keptIndexes(indexes []*descriptor.Index, trees storage.Snapshot, lasting func(int64) int64) (kept map[*descriptor.Index]keptIndex, err error) {
+	kept = map[*descriptor.Index]keptIndex{}
+	var affected []*descriptor.Index
+	for _, index := range indexes {
+		if s.Changes.LeavesIndex(index) {
+			kept[index] = keptIndex{stored: writebuffer.Stored(trees)}
+		} else if s.Changes.KeepsTree(index) && !index.Tree.Inverted {
+			affected = append(affected, index)
+		}
+	}
+	if affected == nil {
+		return kept, nil
+	}
+	changed, deleted, err := changedRows(s.Changes.Table(affected[0].Search.Table.Relation), s.Changes.Rows.End())
+	for i := 0; changed != nil && i < len(affected); i++ {
+		k := keptIndex{stored: writebuffer.Stored(trees), gone: deleted}
+		if !s.Changes.OnlyThins(affected[i]) {
+			k.gone, k.fresh = changed, Renumbered(someRows{trees, changed}, lasting)
+		}
+		kept[affected[i]] = k
+	}
+	return kept, err
 }

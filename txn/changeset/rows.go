@@ -308,6 +308,11 @@ func (s *Set) OnlyThins(index *descriptor.Index) bool {
 	return s.keepsEntries(index, !index.Tree.Inverted)
 }
 
+// KeepsTree tells whether a stored index is right for the rows that have not changed.
+func (s *Set) KeepsTree(index *descriptor.Index) bool {
+	return !s.Table(index.Search.Table.Relation).Created() && s.Definition(index.Tree.Name) == ""
+}
+
 func (s *Set) keepsEntries(index *descriptor.Index, mayDelete bool) bool {
 	table := index.Search.Table
 	touches := func(k kind) bool {
@@ -319,7 +324,7 @@ func (s *Set) keepsEntries(index *descriptor.Index, mayDelete bool) bool {
 		}
 		return k.change.Action != raftlog.Update || slices.ContainsFunc(index.Reads, func(field int) bool { return slices.Contains(k.change.New, table.Names[field]) })
 	}
-	return !s.Table(table.Relation).Created() && s.Definition(index.Tree.Name) == "" && !slices.ContainsFunc(s.kinds, touches)
+	return s.KeepsTree(index) && !slices.ContainsFunc(s.kinds, touches)
 }
 
 // LastWrite returns the plan of one of the last writes to a table, whose role decides what an error may show. It returns nil if there was none.
