@@ -31,6 +31,9 @@ type Rowset struct {
 func (t *Transaction) Change(ctx context.Context, s Rowset, fill func(*tablewriter.Batch) error) ([]tablewriter.Change, error) {
 	defer t.aside()()
 	p := s.Portal
+	if err := t.reachDrawn(ctx, p.Plan); err != nil {
+		return nil, err
+	}
 	host := t.newWriterHost(p)
 	if err := host.prepare(ctx); err != nil {
 		return nil, err

@@ -172,7 +172,21 @@ func (t *Transaction) drawShared(oid uint32) (int64, error) {
 	if again && !run.plan.Bounded && !slices.Contains(t.drewMany, oid) {
 		t.drewMany = append(t.drewMany, oid)
 	}
-	return t.node.Values.Next(t.Running(), &t.drawn.statement, oid, expected, t.settings.CommitTimeout)
+	applied, known := t.node.Store.LastDrawn(oid)
+	value, err := t.node.Values.Next(t.Running(), &t.drawn.statement, oid, expected, t.settings.CommitTimeout)
+	t.drewAhead = t.drewAhead || !known || value > applied
+	return value, err
+}
+
+// reachDrawn comes before a write whose unique keys may be drawn. Others can commit a key without any lock while its sequence has not reached it
+// (namedkeys.go). So the keys have to be searched in a state that is as new as the entry which has reserved their values.
+func (t *Transaction) reachDrawn(ctx context.Context, p *plans.Plan) error {
+	if !t.drewAhead || p.DrawnKeys == nil || t.attempt.isOptimistic() {
+		return nil
+	}
+	index, err := t.acknowledgedIndex(ctx)
+	t.admitted, t.drewAhead = max(t.admitted, index), err != nil
+	return err
 }
 
 func (q drawing) SetValue(oid uint32, value int64, called bool) error {

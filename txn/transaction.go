@@ -91,6 +91,8 @@ type Transaction struct {
 	usedTemporary bool
 	// drewMany are the shared sequences of which a statement has drawn several values without knowing how many it needs.
 	drewMany []uint32
+	// drewAhead tells that it has got a value whose entry this node had not applied before.
+	drewAhead bool
 	// keepsLocks tells that its locks outlive it, for the next transaction that tries the same.
 	keepsLocks bool
 	// listens has each LISTEN and UNLISTEN, and advisoryLocks each request for such a lock, in order.
