@@ -60,7 +60,8 @@ func (d *Database) forgetter(counts *cumulative.Node) func() {
 		if err != nil || cat.Current() == nil {
 			return
 		}
-		counts.Forget(cat.Current().OID, func(oid uint32) bool { return d.file.Database != 0 || cat.DatabaseByOID(oid) != nil },
-			func(oid uint32) bool { return cat.RelationByOID(oid) != nil || cat.Function(oid) != nil })
+		outdated := func() bool { return uint64(d.Store.SchemaVersion()) > cat.Version } // A newer object may have been counted already.
+		counts.Forget(cat.Current().OID, func(oid uint32) bool { return d.file.Database != 0 || cat.DatabaseByOID(oid) != nil || outdated() },
+			func(oid uint32) bool { return cat.RelationByOID(oid) != nil || cat.Function(oid) != nil || outdated() })
 	}
 }
