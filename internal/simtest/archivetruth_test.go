@@ -44,7 +44,10 @@ type truth struct {
 }
 
 // row is committed after one index, and at or before another.
-type row struct{ after, upTo raftlog.Index }
+type row struct {
+	after, upTo raftlog.Index
+	answered    time.Time
+}
 
 // TestSimulationOfLyingStores has the store lose, hide, delay and misreport objects, while clocks are wrong and nodes crash.
 // The retention is so short that the log of each 30 seconds is merged meanwhile.
@@ -94,7 +97,7 @@ func (s *truth) pass(d time.Duration, writes bool) {
 		if writes {
 			r := row{after: s.applied()}
 			s.insert(len(s.rows)+1, len(s.rows)+1, 0)
-			r.upTo = s.applied()
+			r.upTo, r.answered = s.applied(), time.Now()
 			s.rows = append(s.rows, r)
 		}
 		for _, name := range s.merged() {
@@ -180,6 +183,11 @@ func (s *truth) behave() {
 	s.busy.Store(false)
 }
 
+// mayExpire tells whether a position is older than the retention. It may first be called restorable at that age, when the store shows a hidden object again.
+func (s *truth) mayExpire(index raftlog.Index) bool {
+	return slices.ContainsFunc(s.rows, func(r row) bool { return r.after >= index && time.Since(r.answered) > truthRetention })
+}
+
 func (s *truth) checkPromises() {
 	status := s.status()
 	restorable := func(index raftlog.Index) bool {
@@ -187,7 +195,7 @@ func (s *truth) checkPromises() {
 	}
 	for index, when := range s.promised {
 		// A position is called restorable a while after its time, for which the retention counts.
-		if time.Since(when) < truthRetention-2*time.Minute && !restorable(index) && !s.lost[index] {
+		if time.Since(when) < truthRetention-2*time.Minute && !restorable(index) && !s.lost[index] && !s.mayExpire(index) {
 			s.t.Fatalf("position %d was called restorable at %v, and is neither that nor lost: %+v", index, when, status)
 		}
 	}
