@@ -242,3 +242,20 @@ func (s *Search) Select() []storage.Column {
 	}
 	return columns
 }
+
+// Tree describes an index under a name that has the keys of the search in the order of Compare, as AppendStored gives them.
+func (s *Search) Tree(name string) *storage.Tree {
+	tree := &storage.Tree{Name: name, Table: s.Table.Tree.Name}
+	for _, t := range s.Terms {
+		tree.Keys = append(tree.Keys, t.order)
+	}
+	return tree
+}
+
+// AppendStored appends a key as an entry of that index has it.
+func (s *Search) AppendStored(entry, key []types.Value) []types.Value {
+	for i, v := range key {
+		entry = append(entry, s.Terms[i].stored(v))
+	}
+	return entry
+}

@@ -115,8 +115,17 @@ func (r *round) checkParents(k *descriptor.ForeignKey, ofChildren [][]types.Valu
 	for i, values := range ofChildren {
 		keys[i] = k.Children.KeyOf(values)
 	}
+	written, err := r.writtenChildren(k)
+	if err != nil {
+		return 0, err
+	}
 	parents, expected := parentSearch{round: r, key: k}, false
 	for i, key := range keys {
+		if stays, err := written.mayHave(key); err != nil {
+			return i, err
+		} else if !stays {
+			continue
+		}
 		if found, err := parents.lock(key); err != nil {
 			return i, err
 		} else if found {

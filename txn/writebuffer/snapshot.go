@@ -76,15 +76,19 @@ func (s *Snapshot) Open(tree *storage.Tree, use storage.Use) (storage.Cursor, er
 // noEntries is a tree that stays empty.
 var noEntries = &tree{keys: termOrder}
 
-func (s *Snapshot) open(t *Table, tree *storage.Tree, use storage.Use) (c *cursor, err error) {
+func (s *Snapshot) open(t *Table, tree *storage.Tree, use storage.Use) (*cursor, error) {
+	c, err := s.openOwn(t, tree, use)
+	if err == nil && !t.created && !t.indexes[tree.Name].isAdded() {
+		c.stored, err = s.Snapshot.Open(tree, use)
+	}
+	return c, err
+}
+
+// openOwn returns a cursor that has only the buffer's side.
+func (s *Snapshot) openOwn(t *Table, tree *storage.Tree, use storage.Use) (c *cursor, err error) {
 	c = &cursor{snapshot: s, table: t, tree: tree, use: use, own: iterator{tree: &t.rows, end: s.view.end}, versions: versionReader{buffer: t.buffer}}
 	if tree.Keys != nil {
-		if c.own.tree, err = s.catchUp(t, tree); err != nil {
-			return nil, err
-		}
-	}
-	if !t.created && !t.indexes[tree.Name].isAdded() {
-		c.stored, err = s.Snapshot.Open(tree, use)
+		c.own.tree, err = s.catchUp(t, tree)
 	}
 	return c, err
 }

@@ -27,6 +27,8 @@ type Table struct {
 	bytes int64
 	// replaces tells that a version has taken the place of another, or of a stored row.
 	replaces bool
+	// overwrites tells that a version has taken the place of another.
+	overwrites bool
 }
 
 // field is a column by the name under which cursors select it.
@@ -145,6 +147,7 @@ func (t *Table) change(c *Change, kind flags) error {
 	}
 	t.noteWritten(span{at, b.End()})
 	t.last, t.replaces = max(t.last, c.RowID), t.replaces || v.Found() || !v.First()
+	t.overwrites = t.overwrites || !v.First()
 	t.rows.add(entry{rowid: c.RowID, seq: at, deleted: v.Deleted()})
 	return b.makeRoom()
 }
