@@ -59,5 +59,5 @@ func (r *Relation) HiddenColumns() (columns []HiddenColumn) {
 // MayGoStale reports whether SQLite computes an expression or the condition of the index, which may give other results
 // later if it depends on a setting.
 func (i *Index) MayGoStale() bool {
-	return i.Physical != "" && !i.Computed && (i.Where != "" || slices.ContainsFunc(i.Columns, func(key IndexColumn) bool { return key.Expr != "" }))
+	return i.Physical != "" && !i.Computed && i.Texts() != nil
 }

@@ -61,7 +61,7 @@ func Uses(a *analyze.Analyzer, r *catalog.Relation, text string) (nums []int16) 
 // indexOnClient is OnClient for the expressions of an index.
 func (d *Planner) indexOnClient(r *catalog.Relation, i *catalog.Index) bool {
 	defer d.analyzer.UsePathFor(r)()
-	return slices.ContainsFunc(expressionsOf(i), func(text string) bool { return OnClient(d.analyzer, r, text) })
+	return slices.ContainsFunc(i.Texts(), func(text string) bool { return OnClient(d.analyzer, r, text) })
 }
 
 // needsHidden tells whether an index has to be a computed one.
@@ -74,7 +74,7 @@ func (d *Planner) needsHidden(r *catalog.Relation, i *catalog.Index) bool {
 	path := append(slices.Clip(d.names.Options.SearchPath), r.SchemaName, "public")
 	defer d.analyzer.UsePathFor(r)()
 	defer d.names.Tentatively()()
-	return slices.ContainsFunc(expressionsOf(i), func(text string) (needs bool) {
+	return slices.ContainsFunc(i.Texts(), func(text string) (needs bool) {
 		if !OnClient(d.analyzer, r, text) {
 			return false
 		}

@@ -150,7 +150,7 @@ func (d *dropper) callsInTable(r *catalog.Relation, name string, uses func(strin
 		if slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return d.goes(r, key.Num) }) {
 			continue
 		}
-		if uses(i.Where) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return uses(key.Expr) }) {
+		if slices.ContainsFunc(i.Texts(), uses) {
 			add(i.OID, "index "+catalog.QuoteIdent(i.Name), typeUser{table: r.OID, object: i.OID})
 		}
 	}

@@ -113,7 +113,7 @@ func (d *Planner) redefineUsers(f *catalog.Function) {
 			later = append(later, func() { d.add(d.defineOp(changed, r.Physical)) })
 		}
 		for _, i := range r.Indexes {
-			if i.Computed || i.Unbuilt || !uses(i.Where) && !slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return uses(key.Expr) }) {
+			if i.Computed || i.Unbuilt || !slices.ContainsFunc(i.Texts(), uses) {
 				continue
 			}
 			called := d.in(d.names.Catalog).pureFunctions(r, i)

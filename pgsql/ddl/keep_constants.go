@@ -63,23 +63,6 @@ func (d *Planner) reshaped(after *catalog.Catalog, was string) string {
 	return is
 }
 
-// rowExpressions returns the places of the expressions over the rows of a relation, beginning with one for each column.
-func rowExpressions(r *catalog.Relation) (texts []*string) {
-	for _, c := range r.LiveColumns() {
-		texts = append(texts, &c.Default)
-	}
-	for _, k := range r.Constraints {
-		texts = append(texts, &k.Expr)
-	}
-	for _, i := range r.Indexes {
-		texts = append(texts, &i.Where)
-		for n := range i.Columns {
-			texts = append(texts, &i.Columns[n].Expr)
-		}
-	}
-	return texts
-}
-
 func (d *Planner) keepRowsOfRelation(r *catalog.Relation, after *catalog.Catalog) {
 	before := d.names.Catalog
 	for _, i := range r.Indexes {
@@ -90,11 +73,10 @@ func (d *Planner) keepRowsOfRelation(r *catalog.Relation, after *catalog.Catalog
 				WithHint("Drop the index first, and create it again afterwards."))
 		}
 	}
-	columns := r.LiveColumns()
-	for n, text := range rowExpressions(r) {
-		was := *text
-		if n < len(columns) && !after.SameFields(before, columns[n].Type) {
-			was = d.withAssignment(r, columns[n])
+	for n, x := range r.Expressions() {
+		was := *x.Text
+		if x.Column != nil && !after.SameFields(before, x.Column.Type) {
+			was = d.withAssignment(r, x.Column)
 		}
 		is := d.reshaped(after, was)
 		if is == was {
@@ -104,7 +86,7 @@ func (d *Planner) keepRowsOfRelation(r *catalog.Relation, after *catalog.Catalog
 			d.fail(-1, pgerr.Unsupported("dropping an attribute that an expression of \"%s\" relies on is not supported", r.Name).
 				WithHint("Drop the default, constraint or index first."))
 		}
-		*rowExpressions(d.Edit.Relation(r.OID))[n] = is
+		*d.Edit.Relation(r.OID).Expressions()[n].Text = is
 	}
 	for n, t := range r.Triggers {
 		if is := d.reshaped(after, t.When); is != t.When {

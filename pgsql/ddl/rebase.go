@@ -149,20 +149,10 @@ func (d *Planner) bodiesIn(r *catalog.Relation, i *catalog.Index) (bodies []*cat
 		}
 		return true
 	}
-	for _, text := range expressionsOf(i) {
-		if text != "" {
-			tree.Walk(d.analyzer.CatalogExpr(d.analyzer.RelationScope(r), text), visit)
-		}
+	for _, text := range i.Texts() {
+		tree.Walk(d.analyzer.CatalogExpr(d.analyzer.RelationScope(r), text), visit)
 	}
 	return bodies, nil
-}
-
-func expressionsOf(i *catalog.Index) []string {
-	texts := []string{i.Where}
-	for _, key := range i.Columns {
-		texts = append(texts, key.Expr)
-	}
-	return texts
 }
 
 // followDefinition gives a table and its indexes, which were defined under one catalog, the definitions of another. complete is false

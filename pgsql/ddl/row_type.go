@@ -127,7 +127,7 @@ func (t *alteration) reliesOnFields(c *catalog.Column, grows bool) bool {
 		}) ||
 		slices.ContainsFunc(t.r.HiddenColumns(), func(h catalog.HiddenColumn) bool { return t.textUses(h.Expr, c.Num) }) ||
 		slices.ContainsFunc(t.r.Indexes, func(i *catalog.Index) bool {
-			return relies(i.Where) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return relies(key.Expr) })
+			return slices.ContainsFunc(i.Texts(), relies)
 		})
 }
 

@@ -268,7 +268,7 @@ func (d *dropper) typeInTable(t *catalog.Type, name string, r *catalog.Relation)
 		}
 	}
 	for _, i := range r.Indexes {
-		uses := namesType(i.Where, t) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return namesType(key.Expr, t) })
+		uses := slices.ContainsFunc(i.Texts(), func(text string) bool { return namesType(text, t) })
 		if uses && !slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return goes(key.Num) }) {
 			d.useOfType("index "+catalog.QuoteIdent(i.Name), name, typeUser{table: r.OID, object: i.OID})
 		}

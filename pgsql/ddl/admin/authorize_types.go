@@ -42,16 +42,11 @@ func relationExpressions(r *catalog.Relation) expressions {
 	if r.View != nil {
 		all["query"] = r.View.SQL
 	}
-	for _, c := range r.Columns {
-		all.add("default", uint32(c.Num), c.Default)
-	}
-	for _, k := range r.Constraints {
-		all.add("constraint", k.OID, k.Expr)
-	}
-	for _, i := range r.Indexes {
-		all.add("index", i.OID, i.Where)
-		for _, key := range i.Columns {
-			all.add("index", i.OID, key.Expr)
+	for _, x := range r.Expressions() {
+		if x.Column != nil {
+			all.add("default", uint32(x.Column.Num), *x.Text)
+		} else {
+			all.add("object", x.Of, *x.Text)
 		}
 	}
 	return all
