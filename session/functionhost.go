@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/exec/expr"
@@ -69,7 +70,7 @@ func (h *functionHost) Type(name *ast.TypeName) (t plpgsql.Type, domain *catalog
 	}
 	err = h.client.LookUp(h.ctx, cat, func(cat *catalog.Catalog) (err error) {
 		var of types.OID
-		t.OID, t.Typmod, of, err = plan.ResolveType(cat, h.client.SearchPath(), name)
+		t.OID, t.Typmod, of, err = analyze.ResolveType(cat, h.client.SearchPath(), name)
 		domain = cat.Declared(of)
 		return err
 	})
@@ -120,7 +121,7 @@ func (h *functionHost) Row(name []string) (_ []plpgsql.Field, _ types.OID, err e
 	}
 	rel, err := h.relation(h.ctx, cat, relationNamed(name))
 	if pgerr.Code(err) == pgerr.UndefinedTable { // a domain over a composite type has its fields
-		oid, _, _, _ := plan.ResolveType(cat, h.client.SearchPath(), &ast.TypeName{Names: name})
+		oid, _, _, _ := analyze.ResolveType(cat, h.client.SearchPath(), &ast.TypeName{Names: name})
 		if rel, err = cat.Composite(oid), nil; !types.IsComposite(oid) {
 			return nil, 0, nil
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
@@ -31,7 +32,7 @@ func (s *Session) prepareSQL(ctx context.Context, p *portal, t *ast.PrepareStmt,
 	}
 	declared := make([]uint32, len(t.ArgTypes))
 	for i, name := range t.ArgTypes {
-		oid, _, domain, err := plan.ResolveType(cat, s.client.SearchPath(), name)
+		oid, _, domain, err := analyze.ResolveType(cat, s.client.SearchPath(), name)
 		if err != nil {
 			return err
 		}

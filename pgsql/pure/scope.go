@@ -23,9 +23,10 @@ type scope struct {
 var errImpure = pgerr.New(pgerr.InternalError, "a function of an index needs a session")
 
 func (s scope) Type(name *ast.TypeName) (t plpgsql.Type, _ *catalog.Type, err error) {
-	defer lookup.Recover(&err)
-	oid, typmod, domain := analyze.New("", lookup.Options{Catalog: s.catalog, SearchPath: s.path}, analyze.CatalogText).Names().ValueType(name)
-	if domain != 0 || isOfUsers(oid) || types.IsComposite(oid) {
+	oid, typmod, domain, err := analyze.ResolveType(s.catalog, s.path, name)
+	if err != nil {
+		return t, nil, err
+	} else if domain != 0 || isOfUsers(oid) || types.IsComposite(oid) {
 		return t, nil, errImpure
 	}
 	return plpgsql.Type{OID: oid, Typmod: typmod}, nil, nil
