@@ -3,6 +3,7 @@ package modify
 import (
 	"slices"
 
+	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/spill"
@@ -88,8 +89,13 @@ func (l *list) read(from *spill.Reader) (e event, err error) {
 	return e, err
 }
 
-// places is a set of rows, with a bit for each in groups of 64.
-type places map[place]uint64
+// places is a set of rows, by their tables.
+type places map[uint32]storage.RowSet
 
-func (s places) has(p place) bool { return s[place{p.relation, p.row >> 6}]>>(p.row&63)&1 != 0 }
-func (s places) add(p place)      { s[place{p.relation, p.row >> 6}] |= 1 << (p.row & 63) }
+func (s places) has(p place) bool { return s[p.relation].Has(p.row) }
+func (s places) add(p place) {
+	if s[p.relation] == nil {
+		s[p.relation] = storage.RowSet{}
+	}
+	s[p.relation].Add(p.row)
+}

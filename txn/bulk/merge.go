@@ -15,30 +15,24 @@ import (
 type keptIndex struct {
 	stored storage.Snapshot
 	// gone has the rows whose stored entries are left out.
-	gone rowSet
+	gone storage.RowSet
 	// fresh shows only the rows whose keys are merged with the others. It is nil if there are none.
 	fresh storage.Snapshot
 }
 
-// rowSet has a bit for each of some rowids, in groups of 64.
-type rowSet map[int64]uint64
-
-// rowGroupsMax bounds a rowSet to about 10 MB.
+// rowGroupsMax bounds a storage.RowSet to about 10 MB.
 const rowGroupsMax = 1 << 18
 
-func (s rowSet) has(rowid int64) bool { return s[rowid>>6]>>(rowid&63)&1 != 0 }
-func (s rowSet) add(rowid int64)      { s[rowid>>6] |= 1 << (rowid & 63) }
-
 // changedRows returns those of the versions of a table before some place, and the ones among them that have been deleted. Both are nil if they are too many.
-func changedRows(rows *writebuffer.Table, end writebuffer.Seq) (changed, deleted rowSet, err error) {
-	if changed, deleted = (rowSet{}), (rowSet{}); rows == nil { // All changes were undone.
+func changedRows(rows *writebuffer.Table, end writebuffer.Seq) (changed, deleted storage.RowSet, err error) {
+	if changed, deleted = (storage.RowSet{}), (storage.RowSet{}); rows == nil { // All changes were undone.
 		return changed, deleted, nil
 	}
 	err = rows.Scan(0, end, func(v *writebuffer.Version) error {
 		if changed == nil || len(changed) == rowGroupsMax {
 			changed, deleted = nil, nil
-		} else if changed.add(v.RowID); v.Deleted() {
-			deleted.add(v.RowID)
+		} else if changed.Add(v.RowID); v.Deleted() {
+			deleted.Add(v.RowID)
 		}
 		return nil
 	})
@@ -64,7 +58,7 @@ func (k keptIndex) each(index *descriptor.Index, env *builtin.Env, take func(rec
 type merge struct {
 	index  *descriptor.Index
 	stored storage.Cursor
-	gone   rowSet
+	gone   storage.RowSet
 	meter  *types.Meter
 	take   func(record []types.Value) error
 	// record is the next one that stays, or nil after the last.
@@ -74,7 +68,7 @@ type merge struct {
 // settle follows a move of the cursor, and finds that record.
 func (m *merge) settle(more bool, err error) error {
 	for ; more; more, err = m.stored.Step(false) {
-		if err := cmp.Or(m.meter.Charge(entryWork), m.stored.Keys(m.record)); err != nil || !m.gone.has(m.record[len(m.record)-1].Int64()) {
+		if err := cmp.Or(m.meter.Charge(entryWork), m.stored.Keys(m.record)); err != nil || !m.gone.Has(m.record[len(m.record)-1].Int64()) {
 			return err
 		}
 	}
@@ -108,7 +102,7 @@ func (m *merge) insert(entry []types.Value) error {
 // someRows are trees in which a scan of a whole table gives only the rows of a set.
 type someRows struct {
 	storage.Snapshot
-	rows rowSet
+	rows storage.RowSet
 }
 
 func (s someRows) Open(tree *storage.Tree, use storage.Use) (storage.Cursor, error) {
@@ -118,11 +112,11 @@ func (s someRows) Open(tree *storage.Tree, use storage.Use) (storage.Cursor, err
 
 type someRowsCursor struct {
 	storage.Cursor
-	rows rowSet
+	rows storage.RowSet
 }
 
 func (c someRowsCursor) Seek(key []types.Value, beyond, backward bool) (bool, error) {
-	if more, err := c.Cursor.Seek(key, beyond, backward); !more || c.rows.has(c.RowID()) {
+	if more, err := c.Cursor.Seek(key, beyond, backward); !more || c.rows.Has(c.RowID()) {
 		return more, err
 	}
 	return c.Step(backward)
@@ -130,7 +124,7 @@ func (c someRowsCursor) Seek(key []types.Value, beyond, backward bool) (bool, er
 
 func (c someRowsCursor) Step(backward bool) (bool, error) {
 	for {
-		if more, err := c.Cursor.Step(backward); !more || c.rows.has(c.RowID()) {
+		if more, err := c.Cursor.Step(backward); !more || c.rows.Has(c.RowID()) {
 			return more, err
 		}
 	}
