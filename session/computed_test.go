@@ -111,7 +111,7 @@ func TestPureFunctionsNeedNoHiddenColumns(t *testing.T) {
 		define := "CREATE OR REPLACE FUNCTION f(s text) RETURNS text IMMUTABLE LANGUAGE " + language + " AS $$" + body + "$$"
 		must(t, c, define+"; CREATE INDEX i ON t (f(s))")
 		must(t, c, "CREATE OR REPLACE FUNCTION e() RETURNS int RETURN 1; CREATE OR REPLACE FUNCTION e() RETURNS int RETURN 2") // Each body has that letter.
-		if must(t, c, define); hasHiddenColumns(t, n) == pure {
+		if must(t, c, define+"; ALTER FUNCTION f SET search_path = public"); hasHiddenColumns(t, n) == pure {
 			t.Errorf("%s: pure is %v", body, !pure)
 		}
 		sqltest.Expect(t, c, "SET enable_seqscan = off; SELECT count(*) FROM t WHERE f(s) = f('20200101') OR f(s) IS NULL", "1")

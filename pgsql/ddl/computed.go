@@ -32,23 +32,27 @@ func needsSession(cat *catalog.Catalog, x tree.Expr) (needs bool) {
 
 // OnClient tells whether an expression of the catalog over the rows of r is none that SQLite can have in a
 // constraint or an index. That includes one that asks for settings, which the log does not have with rows.
-func OnClient(a *analyze.Analyzer, r *catalog.Relation, text string) (on bool) {
-	if text == "" {
-		return false
-	}
+func OnClient(a *analyze.Analyzer, r *catalog.Relation, text string) bool {
+	return text != "" && onClient(a.Names().Catalog, expanded(a, r, text))
+}
+
+// expanded analyzes such an expression, without making the statement depend on what it names.
+func expanded(a *analyze.Analyzer, r *catalog.Relation, text string) (x tree.Expr) {
 	defer a.Names().Tentatively()()
 	a.Names().WithoutUse(func() {
-		var x tree.Expr
 		a.Settling(func() { x = tree.Expanded(a.CatalogExpr(a.RelationScope(r), text)) })
-		on = needsSession(a.Names().Catalog, x) || tree.EffectsOf(x).Has(effect.AsksSettings) || tree.Contains(x, func(y tree.Expr) bool {
-			if o, ok := y.(*tree.ArrayOp); ok && o.Array != nil && !o.IsIn() { // it is written as a sub-query
-				return true
-			}
-			cast, ok := y.(*tree.Checked) // and so is this
-			return ok && len(cast.Tests) > 0
-		})
 	})
-	return on
+	return x
+}
+
+func onClient(cat *catalog.Catalog, x tree.Expr) bool {
+	return needsSession(cat, x) || tree.EffectsOf(x).Has(effect.AsksSettings) || tree.Contains(x, func(y tree.Expr) bool {
+		if o, ok := y.(*tree.ArrayOp); ok && o.Array != nil && !o.IsIn() { // it is written as a sub-query
+			return true
+		}
+		cast, ok := y.(*tree.Checked) // and so is this
+		return ok && len(cast.Tests) > 0
+	})
 }
 
 // Uses returns the columns of r that an expression of the catalog reads.
@@ -58,14 +62,16 @@ func Uses(a *analyze.Analyzer, r *catalog.Relation, text string) (nums []int16) 
 	return nums
 }
 
-// indexOnClient is OnClient for the expressions of an index.
-func (d *Planner) indexOnClient(r *catalog.Relation, i *catalog.Index) bool {
-	defer d.analyzer.UsePathFor(r)()
-	return slices.ContainsFunc(i.Texts(), func(text string) bool { return OnClient(d.analyzer, r, text) })
-}
+// keySource says what it takes to compute the keys of an index.
+type keySource uint8
 
-// needsHidden tells whether an index has to be a computed one.
-func (d *Planner) needsHidden(r *catalog.Relation, i *catalog.Index) bool {
+const (
+	byFormulas      keySource = iota // All bodies are inlined.
+	byPureFunctions                  // Package pure runs the others.
+	bySession                        // The index has to be a computed one.
+)
+
+func (d *Planner) keySourceOf(r *catalog.Relation, i *catalog.Index) keySource {
 	mayBePure := !i.OrdersAsTree() && !i.HasShapes()        // hideKeys could not follow a later body in these.
 	if setting := d.names.Options.Setting; setting != nil { // The clients have to read a body as package pure does.
 		conforming, _ := setting("standard_conforming_strings")
@@ -73,22 +79,23 @@ func (d *Planner) needsHidden(r *catalog.Relation, i *catalog.Index) bool {
 	}
 	path := append(slices.Clip(d.names.Options.SearchPath), r.SchemaName, "public")
 	defer d.analyzer.UsePathFor(r)()
-	defer d.names.Tentatively()()
-	return slices.ContainsFunc(i.Texts(), func(text string) (needs bool) {
-		if !OnClient(d.analyzer, r, text) {
-			return false
+	source := byFormulas
+	for _, text := range i.Texts() {
+		switch x := expanded(d.analyzer, r, text); {
+		case !onClient(d.names.Catalog, x):
+		case mayBePure && pure.Is(d.names.Catalog, path, x):
+			source = byPureFunctions
+		default:
+			return bySession
 		}
-		d.names.WithoutUse(func() {
-			needs = !mayBePure || !pure.Is(d.names.Catalog, path, tree.Expanded(d.analyzer.CatalogExpr(d.analyzer.RelationScope(r), text)))
-		})
-		return needs
-	})
+	}
+	return source
 }
 
 // pureFunctions returns the functions of an index that can do without hidden columns only because these are pure. It returns nil for any
 // other index, and if a function is broken.
 func (d *Planner) pureFunctions(r *catalog.Relation, i *catalog.Index) []*catalog.Function {
-	if called, err := d.bodiesIn(r, i); err == nil && d.indexOnClient(r, i) && !d.needsHidden(r, i) {
+	if called, err := d.bodiesIn(r, i); err == nil && d.keySourceOf(r, i) == byPureFunctions {
 		return called
 	}
 	return nil
@@ -96,8 +103,13 @@ func (d *Planner) pureFunctions(r *catalog.Relation, i *catalog.Index) []*catalo
 
 // computeAlike tells whether two definitions of a function are sure to give the same results, and are called in the same way.
 func computeAlike(a, b *catalog.Function) bool {
-	return a.Body == b.Body && a.Language == b.Language && a.Strict == b.Strict && a.Definer == b.Definer &&
-		slices.Equal(a.Config, b.Config) && slices.Equal(a.ArgNames, b.ArgNames) && slices.Equal(a.Defaults, b.Defaults) && slices.Equal(a.Bindings, b.Bindings)
+	return sameBody(a, b) && a.Definer == b.Definer && slices.Equal(a.Config, b.Config)
+}
+
+// sameBody is computeAlike for two pure functions, on which no SET clause has any effect.
+func sameBody(a, b *catalog.Function) bool {
+	return a.Body == b.Body && a.Language == b.Language && a.Strict == b.Strict &&
+		slices.Equal(a.ArgNames, b.ArgNames) && slices.Equal(a.Defaults, b.Defaults) && slices.Equal(a.Bindings, b.Bindings)
 }
 
 // hideKeys makes an index a computed one, since a function is replaced that it calls, or will have to call. The rows get their keys from the function's old body,

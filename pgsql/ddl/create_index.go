@@ -83,7 +83,7 @@ func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Inde
 
 // chooseForm decides how an index is kept that is about to be built.
 func (d *Planner) chooseForm(r *catalog.Relation, index *catalog.Index) {
-	index.Computed = d.needsHidden(r, index)
+	index.Computed = d.keySourceOf(r, index) == bySession
 	index.StopsEarly = index.Unique && !index.Computed && (index.Where != "" || index.HasColumn(0))
 	index.BRINTree = index.OrdersAsTree() && !index.Computed && !index.StopsEarly
 	index.Shapes = index.HasShapes() && !index.Computed

@@ -117,11 +117,15 @@ func (d *Planner) redefineUsers(f *catalog.Function) {
 				continue
 			}
 			called := d.in(d.names.Catalog).pureFunctions(r, i)
-			onClient := called != nil
-			if onClient && (!slices.Contains(called, f) || computeAlike(f, d.Edit.Function(uint32(f.OID)))) {
+			if called != nil && !slices.Contains(called, f) {
 				continue
 			}
-			if d.names.InCatalog(d.Edit.Draft(), func() { onClient = onClient || d.indexOnClient(r, i) }); onClient {
+			var source keySource
+			d.names.InCatalog(d.Edit.Draft(), func() { source = d.keySourceOf(r, i) })
+			if called != nil && source == byPureFunctions && sameBody(f, d.Edit.Function(uint32(f.OID))) {
+				continue
+			}
+			if called != nil || source != byFormulas {
 				d.hideKeys(r, i, f)
 			} else if i.Physical != "" {
 				changed := d.Edit.Relation(r.OID)

@@ -177,7 +177,7 @@ func (d *Planner) followDefinition(table uint32, from, to *catalog.Catalog) (com
 		is, err := now.bodiesIn(r, i)
 		if d.names.Check(-1, err); slices.EqualFunc(was, is, computeAlike) {
 			continue
-		} else if now.needsHidden(r, i) {
+		} else if now.keySourceOf(r, i) == bySession {
 			return false
 		}
 		d.ops = append(append(d.ops, d.dropEntriesOps(i)...), now.indexOp(r, i))
