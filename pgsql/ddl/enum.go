@@ -60,7 +60,7 @@ func (d *Planner) AlterEnum(s *ast.AlterEnumStmt) *Change {
 		values[at].Label = s.NewLabel
 		d.Edit.Type(t.OID).Enum = types.NewEnum(values)
 		plain := s.OldLabel[:strings.IndexAny(s.OldLabel+`"`, `'"\`)] // The rest may be escaped in a constant.
-		d.keepBodies(d.Edit.Draft(), plain)
+		d.keepBodies(d.Edit.Draft(), func(f *catalog.Function) bool { return strings.Contains(f.Body, plain) })
 		return d.Finish()
 	}
 	d.checkLabel(s.NewLabel)

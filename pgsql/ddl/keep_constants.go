@@ -22,7 +22,7 @@ func (d *Planner) keepRows(changed []*catalog.Relation) {
 	if len(changed) == 0 {
 		return
 	}
-	after := d.Edit.Draft()
+	after, edited := d.Edit.Draft(), len(d.Edit.Changed())
 	for _, t := range after.Types() {
 		d.keepRowsOfDomain(t, after)
 	}
@@ -34,8 +34,10 @@ func (d *Planner) keepRows(changed []*catalog.Relation) {
 			}
 		}
 	}
-	d.keepBodies(after, "(")
-	after = d.Edit.Draft() // The relations may use these functions and domains.
+	d.keepBodies(after, func(f *catalog.Function) bool { return mayMeetRows(f, d.names.Catalog, after) })
+	if len(d.Edit.Changed()) > edited { // The relations may use these functions and domains.
+		after = d.Edit.Draft()
+	}
 	for _, r := range after.Relations() {
 		if r.System || r.Index != nil {
 			continue
@@ -166,16 +168,36 @@ func (d *Planner) keepRowsOfDomain(t *catalog.Type, after *catalog.Catalog) {
 	}
 }
 
-// keepBodies gives the bodies with RETURN or BEGIN ATOMIC the text that they need in a later catalog. It looks only at bodies that contain a piece of text.
-func (d *Planner) keepBodies(after *catalog.Catalog, piece string) {
+// keepBodies gives the bodies with RETURN or BEGIN ATOMIC the text that they need in a later catalog. It looks only at the suspects.
+func (d *Planner) keepBodies(after *catalog.Catalog, suspect func(*catalog.Function) bool) {
 	for _, f := range after.Functions() {
-		if !f.Atomic || f.Extension != 0 || !strings.Contains(f.Body, piece) {
+		if !f.Atomic || f.Extension != 0 || !suspect(f) {
 			continue
 		}
 		if body := d.laterBody(f, d.names.Catalog, after); body != f.Body {
 			d.respell(f).Body = body
 		}
 	}
+}
+
+// mayMeetRows tells whether such a body names anything that takes or gives values of a type with other attributes in a later catalog.
+func mayMeetRows(f *catalog.Function, before, after *catalog.Catalog) bool {
+	changes := func(oid types.OID) bool { return !after.SameFields(before, oid) }
+	passes := func(f *catalog.Function) bool {
+		return f != nil && (changes(f.ResultType) || slices.ContainsFunc(slices.Concat(f.ArgTypes, f.AllTypes), changes))
+	}
+	return !f.Bound || passes(f) || slices.ContainsFunc(f.Names, func(n catalog.Named) bool {
+		switch n.Class {
+		case catalog.PgTypeOID:
+			return changes(types.OID(n.OID))
+		case catalog.PgProcOID:
+			return passes(before.Function(n.OID))
+		case catalog.PgClassOID:
+			r := before.RelationByOID(n.OID)
+			return r != nil && changes(types.OID(r.RowType))
+		}
+		return true
+	})
 }
 
 // respell returns a function for a change that keeps its meaning.
