@@ -172,9 +172,13 @@ func (t *Transaction) drawShared(oid uint32) (int64, error) {
 	if again && !run.plan.Bounded && !slices.Contains(t.drewMany, oid) {
 		t.drewMany = append(t.drewMany, oid)
 	}
-	applied, known := t.node.Store.LastDrawn(oid)
+	var applied int64
+	var known bool
+	if !t.drewAhead {
+		applied, known = t.node.Store.LastDrawn(oid)
+	}
 	value, err := t.node.Values.Next(t.Running(), &t.drawn.statement, oid, expected, t.settings.CommitTimeout)
-	t.drewAhead = t.drewAhead || !known || value > applied
+	t.drewAhead = !known || value > applied
 	return value, err
 }
 
