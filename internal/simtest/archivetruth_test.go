@@ -183,9 +183,9 @@ func (s *truth) behave() {
 	s.busy.Store(false)
 }
 
-// mayExpire tells whether a position is older than the retention. It may first be called restorable at that age, when the store shows a hidden object again.
-func (s *truth) mayExpire(index raftlog.Index) bool {
-	return slices.ContainsFunc(s.rows, func(r row) bool { return r.after >= index && time.Since(r.answered) > truthRetention })
+// isRetained tells whether a position is younger than the retention: it follows a row that was written within that time.
+func (s *truth) isRetained(index raftlog.Index) bool {
+	return slices.ContainsFunc(s.rows, func(r row) bool { return r.upTo < index && time.Since(r.answered) < truthRetention })
 }
 
 func (s *truth) checkPromises() {
@@ -194,8 +194,7 @@ func (s *truth) checkPromises() {
 		return slices.ContainsFunc(status.Windows, func(w archive.Window) bool { return w.From.Index <= index && index <= w.To.Index })
 	}
 	for index, when := range s.promised {
-		// A position is called restorable a while after its time, for which the retention counts.
-		if time.Since(when) < truthRetention-2*time.Minute && !restorable(index) && !s.lost[index] && !s.mayExpire(index) {
+		if s.isRetained(index) && !restorable(index) && !s.lost[index] {
 			s.t.Fatalf("position %d was called restorable at %v, and is neither that nor lost: %+v", index, when, status)
 		}
 	}
