@@ -21,7 +21,10 @@ type search struct {
 }
 
 // search returns the narrowest one for some restrictions.
-func (ix *index) search(restrictions []restriction) *search {
+func (ix *index) search(restrictions []restriction) *search { return ix.skipping(0, restrictions) }
+
+// skipping is search where so many of the first keys may have any value, unless a restriction says otherwise.
+func (ix *index) skipping(keys int, restrictions []restriction) *search {
 	s := &search{index: ix}
 	use := func(r *restriction) {
 		// The mark for NULL may lie within a range.
@@ -46,7 +49,10 @@ func (ix *index) search(restrictions []restriction) *search {
 				s.upper = r
 			}
 		}
-		if equal == nil {
+		if equal == nil && n < keys && s.lower == nil && s.upper == nil && ix.keys[n].xs != nil {
+			s.equal = append(s.equal, &restriction{operand: ix.keys[n].xs[0]})
+			continue
+		} else if equal == nil {
 			for _, r := range []*restriction{s.lower, s.upper, notNull} {
 				if r != nil {
 					use(r)
@@ -61,6 +67,24 @@ func (ix *index) search(restrictions []restriction) *search {
 		}
 	}
 	return s
+}
+
+// skips tells whether the restriction only stands for a key that may have any value.
+func (r *restriction) skips() bool { return r.qual == nil }
+
+// skipScan returns a search that skips keys in order to use more restrictions than another, or nil. Only statistics can tell whether that pays.
+func (c *scanCosting) skipScan(plain *search, restrictions []restriction) *search {
+	for n := len(plain.keys) - 2; n > len(plain.equal); n-- {
+		if !slices.ContainsFunc(restrictions, func(r restriction) bool { return plain.keys[n].serves(&r) }) {
+			continue
+		}
+		s := plain.skipping(n, restrictions)
+		unknown := func(r *restriction) bool { return r.skips() && c.p.factsOf(r.operand).stats == nil }
+		if len(s.quals) > len(plain.quals) && !slices.ContainsFunc(s.equal, unknown) {
+			return s
+		}
+	}
+	return nil
 }
 
 // narrower tells whether a bound is likely to leave fewer rows than another: it follows an outer row, or has more fields.
@@ -80,8 +104,11 @@ func (s *search) single() bool {
 
 // ordering is how a search gives its rows.
 type ordering struct {
-	sorted              int
-	backward, moveNulls bool
+	sorted    int
+	backward  bool
+	moveNulls []int // exec.KeyRange.MoveNulls
+	// split is the last of these for which each group of the earlier keys needs searches of its own, or 0. unsplit is sorted without any such.
+	split, unsplit int
 }
 
 // orderFor finds how far the search can give its rows in an order.
@@ -107,10 +134,15 @@ func (s *search) orderFor(order []sortKey, restrictions []restriction) (o orderi
 		})
 		if backward := wanted.desc != key.Desc; !wanted.loose {
 			misplaced := wanted.nullsFirst == wanted.desc && !notNull // an index has NULL as the least value
-			if directed && backward != o.backward || misplaced && n != len(s.equal) {
+			if directed && backward != o.backward || misplaced && n < len(s.equal) {
 				break
 			}
-			o.backward, o.moveNulls, directed = backward, o.moveNulls || misplaced, true
+			if o.backward, directed = backward, true; misplaced {
+				o.moveNulls = append(o.moveNulls, n)
+			}
+			if misplaced && wanted.desc && n > len(s.equal) {
+				o.split, o.unsplit = n, cmp.Or(o.unsplit, o.sorted)
+			}
 		}
 		distinct = distinct && notNull
 		n++
@@ -126,19 +158,45 @@ func (r *restriction) fixesKey(k *sortKey) bool {
 // entries estimates how many a search finds, and how often it goes down the tree for that.
 func (c *scanCosting) entries(s *search) (entries, descents float64) {
 	entries, descents = c.rows*c.p.selectivity(append(slices.Clip(s.quals), s.unsearched()...), c.outputs), 1
+	used := 0 // of s.quals
 	for _, r := range s.equal {
-		if r.array == nil {
-			descents *= float64(len(r.values))
-		} else if values := c.p.distinct(r.operand); values > 0 {
-			descents *= max(1, c.p.share(r.qual, c.outputs)*values)
-		} else {
-			descents *= unknownValues
+		values := c.valuesSearched(r)
+		if descents > 1 && values > 1 { // The search leaps, and so looks at each entry at most once.
+			const leapShare = 0.25 // of a descent
+			values = min(values, 1+leapShare*c.rows*c.p.selectivity(s.quals[:used], c.outputs)/descents)
+		}
+		if descents *= values; !r.skips() {
+			used++
 		}
 	}
 	if s.findsOneEach() {
 		entries = min(entries, descents)
 	}
 	return entries, descents
+}
+
+// valuesSearched estimates how often a search goes down the tree for one of its keys.
+func (c *scanCosting) valuesSearched(r *restriction) float64 {
+	if r.skips() { // It looks for each value, and then for the later keys.
+		return 2 * c.p.distinct(r.operand)
+	} else if r.array == nil {
+		return float64(len(r.values))
+	} else if values := c.p.distinct(r.operand); values > 0 {
+		return max(1, c.p.share(r.qual, c.outputs)*values)
+	}
+	return unknownValues
+}
+
+// splits estimates how many more descents it takes to give some entries in an order.
+func (c *scanCosting) splits(s *search, o ordering, entries float64) float64 {
+	if o.split == 0 {
+		return 0
+	}
+	var earlier []*expr.Expr
+	for _, key := range s.keys[len(s.equal):o.split] {
+		earlier = append(earlier, key.xs[0])
+	}
+	return 3 * c.p.groups(earlier, entries)
 }
 
 // unsearched returns the parts of a partial index's predicate that are about other columns than the search.
@@ -164,10 +222,12 @@ func (c *scanCosting) fetch(s *search) float64 {
 }
 
 // byIndex returns the path of an Index Scan, or nil where that is of no use.
-func (c *scanCosting) byIndex(s *search, restrictions []restriction, order []sortKey) *path {
-	o := s.orderFor(order, restrictions)
+func (c *scanCosting) byIndex(s *search, restrictions []restriction, req *request) *path {
+	o := s.orderFor(req.order, restrictions)
 	if s.quals == nil && o.sorted == 0 && s.predicate == nil {
 		return nil
+	} else if o.split > 0 { // It may cost less to sort small groups.
+		return req.cheaper(c.indexPath(s, o), c.indexPath(s, s.orderFor(req.order[:o.unsplit], restrictions)))
 	}
 	return c.indexPath(s, o)
 }
@@ -197,7 +257,7 @@ func (c *scanCosting) indexPath(s *search, o ordering) *path {
 		fetched = max(t.rows, entries*c.p.selectivity(more, c.outputs))
 	}
 	// Of two indexes that the estimates cannot tell apart, the one that leaves less to test wins.
-	t.total = t.startup + (descents-1)*seek + entries*(rowCost+c.p.costOf(checked...)) + fetched*(c.fetch(s)+c.p.costOf(filter...)) + float64(len(checked)+len(filter))
+	t.total = t.startup + (descents-1+c.splits(s, o, entries))*seek + entries*(rowCost+c.p.costOf(checked...)) + fetched*(c.fetch(s)+c.p.costOf(filter...)) + float64(len(checked)+len(filter))
 	t.single = s.single()
 	t.build = func(need expr.Slots) *step {
 		early := c.early(filter, need)
@@ -232,7 +292,7 @@ func (s *search) keyOf(x *expr.Expr, own expr.Slots) int {
 func (c *scanCosting) keyRange(step *step, s *search, o ordering, checked []*expr.Expr) exec.KeyRange {
 	keys := exec.KeyRange{Counters: step.counters(), Index: s.tree, NotNull: s.notNull, Backward: o.backward, MoveNulls: o.moveNulls, Unique: s.findsOneEach()}
 	for _, r := range s.equal {
-		keys.Equal = append(keys.Equal, exec.KeyValues{List: step.evals(r.values), Array: step.eval(r.array), Null: r.op == expr.NotDistinct})
+		keys.Equal = append(keys.Equal, exec.KeyValues{List: step.evals(r.values), Array: step.eval(r.array), Null: r.op == expr.NotDistinct, Any: r.skips()})
 	}
 	keys.Lower, keys.Upper = c.keyBound(step, s, s.lower), c.keyBound(step, s, s.upper)
 	quals := s.quals

@@ -91,12 +91,15 @@ func (s *scan) plan(p *planner, req request) *path {
 	var searches []*search
 	for _, ix := range s.usableIndexes(p, req) {
 		found := ix.search(restrictions)
-		t := c.byIndex(found, restrictions, req.order)
+		t := c.byIndex(found, restrictions, &req)
 		if found.single() && !p.Facts.Shuns(distribution.IndexScans) {
 			return t // no estimate can make another path better
 		}
 		if best = req.cheaper(best, t); found.quals != nil {
 			searches = append(searches, found)
+		}
+		if skips := c.skipScan(found, restrictions); skips != nil {
+			best, searches = req.cheaper(best, c.byIndex(skips, restrictions, &req)), append(searches, skips)
 		}
 	}
 	return req.cheaper(req.cheaper(best, c.byBitmap(searches)), c.byNearest(req))

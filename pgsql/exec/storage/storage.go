@@ -4,7 +4,11 @@
 // rowid. NULL sorts before every other value, unless the key is descending.
 package storage
 
-import "polyreme/pgsql/types"
+import (
+	"cmp"
+
+	"polyreme/pgsql/types"
+)
 
 // Snapshot is one state of a database. Its owner closes all cursors when the query ends.
 type Snapshot interface {
@@ -49,7 +53,9 @@ func (k *Key) Form(v types.Value) types.Value {
 
 // Order compares two values of the key as the index sorts them.
 func (k *Key) Order(a, b *types.Value) (order int) {
-	if k.Compare != nil && a.Kind == types.Text && b.Kind == types.Text {
+	if a.Kind == types.Int && b.Kind == types.Int {
+		order = cmp.Compare(a.Int64(), b.Int64())
+	} else if k.Compare != nil && a.Kind == types.Text && b.Kind == types.Text {
 		order = k.Compare(a.Bytes, b.Bytes)
 	} else {
 		order = types.CompareNative(*a, *b)
