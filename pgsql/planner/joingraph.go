@@ -83,7 +83,7 @@ func (g *graph) collect(r relation) {
 			return
 		}
 	case *join:
-		switch r = r.reduced(g.quals); r.kind {
+		switch r = g.asAntiJoin(r.reduced(g.quals)); r.kind {
 		case exec.InnerJoin:
 			g.quals = slices.Concat(g.p.simplified(r.on), g.quals)
 			if g.collect(r.left); !isOneRow(r.right) {
@@ -97,6 +97,27 @@ func (g *graph) collect(r relation) {
 		}
 	}
 	g.items = append(g.items, &item{relation: r})
+}
+
+// asAntiJoin turns a left join into an anti join if a condition lets only the rows without a match pass, and drops that condition.
+// Both joins give NULL for the right side of these rows.
+func (g *graph) asAntiJoin(r *join) *join {
+	if r.kind != exec.LeftJoin || r.volatile {
+		return r
+	}
+	tests, others := split(g.quals, func(x *expr.Expr) bool {
+		if x.Kind != expr.IsNull || !isOutput(x.Args[0], r.right) {
+			return false
+		}
+		table, isTable := r.right.(*scan)
+		return isTable && table.neverNull(x.Args[0].Slot) || expr.Rejects(expr.All(r.on...), x.Reads())
+	})
+	if tests == nil {
+		return r
+	}
+	anti := *r
+	anti.kind, g.quals = exec.AntiJoin, others
+	return &anti
 }
 
 func isOneRow(r relation) bool {

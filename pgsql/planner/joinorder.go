@@ -217,7 +217,7 @@ func (s *joinSearch) extend(set *joined, n int, larger *joined) {
 	for _, c := range it.edges {
 		if !c.items.Within(items) {
 			continue
-		} else if it.kind == exec.LeftJoin {
+		} else if it.kind == exec.LeftJoin || it.kind == exec.AntiJoin {
 			after = append(after, c.Expr)
 		} else if on = append(on, c.Expr); !c.implied {
 			counted = append(counted, c.Expr)
