@@ -317,10 +317,13 @@ func (s *joinSearch) methods(j joining, set *joined, it *item, offer func(*path)
 	}
 	// Without an index a loop costs little only if the estimate of the outer rows is right, so a hash table is safer.
 	if probed, probe := s.probing(j, it); probe != nil && (!it.lateral.Empty() || probe.total < it.alone.total/2) {
-		if j.kind < exec.SemiJoin {
-			loops(p.nestedLoop(probed, probe.total))
-		} else {
-			loops(p.nestedLoop(probed, probe.costFor(1)))
+		each := probe.total
+		if j.kind >= exec.SemiJoin {
+			each = probe.costFor(1)
+		}
+		loops(p.nestedLoop(probed, each))
+		if t := p.memoized(probed, readsOf(j.on).Union(it.props().outer).Intersect(set.outputs), each); t != nil && !s.volatile(slices.Concat(it.local, j.on)) {
+			loops(t)
 		}
 	}
 	if keys != nil && it.lateral.Empty() {

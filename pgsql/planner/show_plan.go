@@ -120,7 +120,7 @@ func (a aliases) take(name string) string {
 
 // lineOrder has the titles of the lines with expressions.
 var lineOrder = []string{
-	"Function Call", "Table Function Call", "Sort Key", "Presorted Key", "Group Key", "Hash Cond", "Merge Cond", "Index Cond", "Order By", "Recheck Cond", "Run Condition", "One-Time Filter",
+	"Function Call", "Table Function Call", "Sort Key", "Presorted Key", "Group Key", "Cache Key", "Hash Cond", "Merge Cond", "Index Cond", "Order By", "Recheck Cond", "Run Condition", "One-Time Filter",
 	"Join Filter", "Conflict Filter", "Filter",
 }
 

@@ -62,12 +62,13 @@ const (
 	SelfJoinRemovals
 	GroupReorderings
 	DistinctReorderings
+	Memos
 )
 
 // WaySettings are the names of the settings that turn the ways off.
 var WaySettings = [...]string{
 	"enable_seqscan", "enable_indexscan", "enable_bitmapscan", "enable_nestloop", "enable_hashjoin", "enable_hashagg", "enable_sort", "enable_mergejoin",
-	"enable_presorted_aggregate", "enable_self_join_elimination", "enable_group_by_reordering", "enable_distinct_reordering",
+	"enable_presorted_aggregate", "enable_self_join_elimination", "enable_group_by_reordering", "enable_distinct_reordering", "enable_memoize",
 }
 
 // Shuns tells whether a way is turned off.
