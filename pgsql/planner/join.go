@@ -253,5 +253,7 @@ func (p *planner) hashedLookup(r relation, req request, given *path) *path {
 	if j.outer, j.inner = p.best(&oneRow{}, request{}), p.best(r, request{quals: local}); given.total < j.inner.total/2 {
 		return nil
 	}
-	return p.hashJoin(j, 1/repeats)
+	t := p.hashJoin(j, 1/repeats)
+	t.hashed = true
+	return t
 }

@@ -91,6 +91,7 @@ type path struct {
 	sorted         int       // by how many of the first keys of the request's order the rows are sorted
 	division       *division // nil unless workers can share the path
 	empty, single  bool      // it is known to give no row, or at most one
+	hashed         bool      // all its runs share one hash table (hashedLookup)
 	// build makes the operators. need has the slots that those above read, and perhaps others.
 	build func(need expr.Slots) *step
 }

@@ -1,6 +1,8 @@
 package planner
 
 import (
+	"slices"
+
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
 )
@@ -69,6 +71,38 @@ func (q *subquery) cost() float64 {
 	}
 }
 
+// orHashed has EXISTS turn to a hash table of all its rows once its runs have cost as much as that table. So it costs at most twice as much as
+// the better of the two. That needs a query which reads the outer row only in equalities of its WHERE.
+func (q *subquery) orHashed(each *path) *path {
+	p := q.p
+	where, filters := q.rows.(*filter)
+	if !filters || each.hashed || where.volatile || !where.input.props().outer.Empty() || p.hashJoinsOff() || p.effort > effortMax ||
+		len(p.ctes) > 0 { // a query of WITH has one plan
+		return each
+	}
+	local, correlated := split(where.quals, func(x *expr.Expr) bool { return x.Reads().Within(where.outputs) })
+	keys, others := hashKeysOf(correlated, expr.Slots{}, where.outputs)
+	if keys == nil || others != nil || slices.ContainsFunc(keys, func(k hashKey) bool { return !k.inner.Reads().Within(where.outputs) }) {
+		return each
+	}
+	all := undivided(p.best(newFilter(where.input, local), request{}))
+	later := p.hashJoin(joining{outer: p.best(&oneRow{}, request{}), inner: all, keys: keys, rows: 1}, 1)
+	saved := each.costFor(1) - 2*hashProbeCost*hashFactor(all.rows)
+	if saved <= 0 {
+		return each
+	}
+	t := *each
+	t.build = func(need expr.Slots) *step {
+		s, hashed := each.build(need), later.build(need)
+		s.node = &exec.Alternatives{First: s.node, Later: s.input(hashed), Runs: int64(min(later.total/saved, rowsMax)) + 1}
+		if hashed.shown != nil {
+			hashed.shown.Pruned = true // It is shown only if it has run.
+		}
+		return s
+	}
+	return &t
+}
+
 // computingFor says for how many rows the expressions are computed that are compiled until done is called.
 func (p *planner) computingFor(rows float64) (done func()) {
 	before := p.seldom
@@ -83,6 +117,9 @@ func (q *subquery) Number() int {
 	}
 	p := q.p
 	t := q.path(!p.seldom)
+	if q.kind == exec.Exists && !p.seldom {
+		t = q.orHashed(t)
+	}
 	defer func(seldom, nested bool) { p.seldom, p.nested = seldom, nested }(p.seldom, p.nested)
 	p.seldom, p.nested = false, true
 	var need expr.Slots
