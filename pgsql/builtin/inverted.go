@@ -139,16 +139,33 @@ type InvertedSearch struct {
 	Column        int
 	Type, Operand types.OID // as which the index has the column, and that of the value
 	Operator      string
+	// Any tells that the value is an array of such values, of which one suffices.
+	Any bool
 }
 
-// Candidates returns the rows that may meet the condition, in a table whose last rowid is given. read gives take the postings
-// of the index from one key to another, until take has enough.
-func (s *InvertedSearch) Candidates(e *Env, value types.Value, last int64, read func(from, to []byte, take func(inverted.Posting) bool)) (found inverted.Candidates, err error) {
-	column := types.IntValue(int64(s.Column))
-	q, err := invertedQuery(e, []types.Value{column, types.IntValue(int64(s.Type)), types.TextValue(s.Operator), types.IntValue(int64(s.Operand)), value})
-	if err != nil {
-		return found, err
+// Query returns what the condition asks of the index.
+func (s *InvertedSearch) Query(e *Env, value types.Value) (inverted.Query, error) {
+	search := []types.Value{types.IntValue(int64(s.Column)), types.IntValue(int64(s.Type)), types.TextValue(s.Operator), types.IntValue(int64(s.Operand)), value}
+	if !s.Any || value.IsNull() {
+		return invertedQuery(e, search)
 	}
+	var parts []inverted.Query
+	elements := types.ReadArray(value.Bytes)
+	for spans := 0; elements.Next(); {
+		search[4] = elements.Elem
+		q, err := invertedQuery(e, search)
+		if spans += 1 + len(q.Spans(nil)); err != nil || spans > PostingsMax {
+			return inverted.Query{}, err
+		}
+		parts = append(parts, q)
+	}
+	return inverted.Or(parts...), elements.Err()
+}
+
+// Candidates returns the rows that may meet a query, in a table whose last rowid is given. read gives take the postings
+// of the index from one key to another, until take has enough.
+func (s *InvertedSearch) Candidates(e *Env, q inverted.Query, last int64, read func(from, to []byte, take func(inverted.Posting) bool)) (found inverted.Candidates, err error) {
+	column := types.IntValue(int64(s.Column))
 	var unfilled types.Value // the rowid from which on the index is not filled yet
 	read([]byte{0}, []byte{0}, func(p inverted.Posting) bool {
 		unfilled = types.IntValue(p.Block)

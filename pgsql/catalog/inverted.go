@@ -39,11 +39,13 @@ func (i *Index) HasShapes() bool {
 	return (i.Method == "gist" || i.Method == "spgist") && slices.ContainsFunc(i.Columns, func(key IndexColumn) bool { return inverted.IsShape(key.Type) })
 }
 
-// OrdersAsTree tells whether a b-tree can answer what a BRIN index, or an SP-GiST index of a text, is for: its keys are columns, which
-// it compares or tests for equality.
+// OrdersAsTree tells whether a b-tree can answer what a BRIN index, an SP-GiST index of a text, or a GiST or SP-GiST index of addresses is for: its
+// keys are columns, which it compares or tests for equality.
 func (i *Index) OrdersAsTree() bool {
-	ofText := i.Method == "spgist" && len(i.Columns) == 1 && types.IsText(i.Columns[0].Type)
-	return (i.Method == "brin" || ofText) && !slices.ContainsFunc(i.Columns, func(key IndexColumn) bool {
+	first := i.Columns[0].Type
+	ofText := i.Method == "spgist" && types.IsText(first)
+	ofAddress := (i.Method == "gist" || i.Method == "spgist") && (first == types.InetOID || first == types.CidrOID)
+	return (i.Method == "brin" || len(i.Columns) == 1 && (ofText || ofAddress)) && !slices.ContainsFunc(i.Columns, func(key IndexColumn) bool {
 		return key.Num == 0 || strings.Contains(cmp.Or(OpClassByOID(key.OpClass), &OpClass{}).Name, "inclusion")
 	})
 }

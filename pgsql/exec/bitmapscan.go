@@ -106,7 +106,9 @@ func (it *bitmapHeapScan) search() {
 		if s.Range != nil {
 			it.searchRange(s.Range, &it.searches[i])
 		} else {
-			it.searchInverted(s.Inverted, &it.searches[i])
+			q, err := s.Inverted.Query(it.r.Env, *s.Inverted.Value(&it.r.Frame))
+			expr.Check(err)
+			it.searchInverted(s.Inverted, q, &it.searches[i])
 		}
 		it.r.counters(s.Counters).end(began, len(it.rows.listed)-before)
 	}
@@ -145,7 +147,7 @@ const (
 
 var postingColumns = []storage.Column{{Name: "k", Slot: postingKey}, {Name: "b", Slot: postingBlock}, {Name: "p", Slot: postingRows}}
 
-func (it *bitmapHeapScan) searchInverted(search *InvertedSearch, s *bitmapSearch) {
+func (it *bitmapHeapScan) searchInverted(search *InvertedSearch, q inverted.Query, s *bitmapSearch) {
 	if s.entries.cursor == nil {
 		s.entries.cursor = it.r.openCursor(search.Index, storage.ByKey)
 		s.postings = selectFrom(s.entries.cursor, postingColumns)
@@ -154,7 +156,7 @@ func (it *bitmapHeapScan) searchInverted(search *InvertedSearch, s *bitmapSearch
 	if moved(it.table.Seek(nil, false, true)) {
 		last = it.table.RowID()
 	}
-	found, err := search.Candidates(it.r.Env, *search.Value(&it.r.Frame), last, func(from, to []byte, take func(inverted.Posting) bool) {
+	found, err := search.Candidates(it.r.Env, q, last, func(from, to []byte, take func(inverted.Posting) bool) {
 		var row [3]types.Value
 		index := s.entries.cursor
 		if !it.readPending(index, from, to, take) {

@@ -236,13 +236,19 @@ func (p *planner) operator(op *builtin.Operator, result types.OID, args ...*expr
 }
 
 func (p *planner) bindOperator(x *tree.Op) *expr.Expr {
-	args := append(p.bindShown(x.Args[:1], tree.MatchesBlanks(x.Op)), p.bindAll(x.Args[1:])...)
-	y := p.operator(x.Op, x.OID, args...)
-	if p.inverted && x.OID == types.BoolOID && len(args) == 2 && x.Op.MatchesAsC() && !y.Volatile() &&
-		(y.Kind != expr.Compare || types.ElemOf(args[0].Type) != 0) && slices.ContainsFunc(args, func(arg *expr.Expr) bool {
-		return builtin.InvertedOperators(arg.Type) != nil || types.IsText(arg.Type)
-	}) || p.inverted && isDistance(x) && y.Kind == expr.Call {
-		return expr.New(expr.Expr{Kind: expr.Operator, Type: x.OID, Name: x.Op.Name, Args: []*expr.Expr{y, args[0], args[1]}})
+	return p.indexable(x.Op, x.OID, append(p.bindShown(x.Args[:1], tree.MatchesBlanks(x.Op)), p.bindAll(x.Args[1:])...)...)
+}
+
+// indexable is operator, and keeps the name and the operands of one that an inverted index may serve.
+func (p *planner) indexable(op *builtin.Operator, result types.OID, args ...*expr.Expr) *expr.Expr {
+	y := p.operator(op, result, args...)
+	if !p.inverted || len(args) != 2 {
+		return y
+	}
+	hasTerms := func(arg *expr.Expr) bool { return builtin.InvertedOperators(arg.Type) != nil || types.IsText(arg.Type) }
+	matches := result == types.BoolOID && op.MatchesAsC() && !y.Volatile() && (y.Kind != expr.Compare || types.ElemOf(args[0].Type) != 0)
+	if matches && slices.ContainsFunc(args, hasTerms) || isDistance(op, result) && y.Kind == expr.Call {
+		return expr.New(expr.Expr{Kind: expr.Operator, Type: result, Name: op.Name, Source: y.Source, Args: []*expr.Expr{y, args[0], args[1]}})
 	}
 	return y
 }
@@ -345,7 +351,7 @@ func (p *planner) bindArrayOp(x *tree.ArrayOp) *expr.Expr {
 	}
 	return negatedIf(x.All, p.compiler.Share(left, func(left *expr.Expr) *expr.Expr {
 		test := func(right *expr.Expr) *expr.Expr {
-			return negatedIf(x.All, p.operator(x.Op, types.BoolOID, left, right))
+			return negatedIf(x.All, p.indexable(x.Op, types.BoolOID, left, right))
 		}
 		if array != nil {
 			slot := p.newSlot()

@@ -3,7 +3,6 @@ package planner
 import (
 	"slices"
 
-	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/planner/distribution"
@@ -15,10 +14,8 @@ type bitmapSearch struct {
 	tree          *search
 	or            *expr.Expr // the OR for one of whose arms it is, or nil
 	// Of an inverted index:
-	index    *index
-	inverted builtin.InvertedSearch
-	qual     *expr.Expr
-	value    *expr.Expr
+	index *index
+	match
 }
 
 // bitmap is some searches that together find all rows which meet the conditions of a scan.
@@ -77,8 +74,8 @@ func (c *scanCosting) byBitmap(searches []*search) *path {
 // conditions that the rows are known to meet.
 func (c *scanCosting) otherBitmaps(quals, given []*expr.Expr) (best bitmap) {
 	for _, x := range quals {
-		if x.Kind == expr.Operator && !x.Volatile() {
-			best = c.cheaperBitmap(best, c.invertedBitmap(x, given))
+		if m, ok := matchOf(x, c.outputs); ok {
+			best = c.cheaperBitmap(best, c.invertedBitmap(m, given))
 		} else if x.Kind == expr.Or && !x.Volatile() && len(x.Args) <= bitmapSearchesMax {
 			best = c.cheaperBitmap(best, c.orBitmap(x, given))
 		}
@@ -109,24 +106,11 @@ func (c *scanCosting) orBitmap(x *expr.Expr, given []*expr.Expr) (all bitmap) {
 	return all
 }
 
-// commuted has for the operators of inverted indexes those that say the same with the operands swapped.
-var commuted = map[string]string{"@>": "<@", "<@": "@>", "&&": "&&", "=": "=", "~=": "~=", "@@": "@@", "%": "%", "<%": "%>", "<<%": "%>>"}
-
-func (c *scanCosting) invertedBitmap(x *expr.Expr, given []*expr.Expr) bitmap {
-	operand, operator, value := x.Args[1], x.Name, x.Args[2]
-	if known(operand, c.outputs) {
-		operand, operator, value = value, commuted[operator], operand
-	}
-	if !known(value, c.outputs) {
-		return nil
-	}
+func (c *scanCosting) invertedBitmap(m match, given []*expr.Expr) bitmap {
 	for _, ix := range c.indexesFor(c.p, given, true) {
 		for n, column := range ix.def.Columns {
-			if ix.keys[n].is(operand) && slices.Contains(builtin.InvertedOperators(ix.def.InvertedAs(column)), operator) {
-				return bitmap{{
-					entries: c.rows * matchShare, cost: min(invertedCost, c.rows/10), index: ix, qual: x, value: value,
-					inverted: builtin.InvertedSearch{Column: n, Type: ix.def.InvertedAs(column), Operand: value.Type, Operator: operator},
-				}}
+			if m.Column, m.Type = n, ix.def.InvertedAs(column); ix.keys[n].is(m.operand) && m.isServed() {
+				return bitmap{{entries: c.rows * matchShare, cost: min(invertedCost, c.rows/10), index: ix, match: m}}
 			}
 		}
 	}
@@ -146,7 +130,7 @@ func (c *scanCosting) buildBitmap(b bitmap, t *path, need expr.Slots) *step {
 		if one.tree != nil {
 			scan.Range = new(c.keyRange(search, one.tree, ordering{}, nil))
 		} else {
-			scan.Inverted = &exec.InvertedSearch{Index: one.index.tree, InvertedSearch: one.inverted, Value: search.eval(one.value)}
+			scan.Inverted = &exec.InvertedSearch{Index: one.index.tree, InvertedSearch: one.InvertedSearch, Value: search.eval(one.value)}
 			c.showSearch(search, one.index, []*expr.Expr{one.qual})
 		}
 		node.Searches = append(node.Searches, scan)

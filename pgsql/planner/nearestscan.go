@@ -3,10 +3,10 @@ package planner
 import (
 	"slices"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/planner/distribution"
-	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 )
 
@@ -16,8 +16,8 @@ import (
 // of an ORDER BY under a LIMIT. Such a key has the slot of its Limit, and keeps it on its way down to the scans.
 
 // isDistance tells whether an operator may be one by which an index orders rows.
-func isDistance(x *tree.Op) bool {
-	return x.Op.Extension != "" && x.OID == types.Float8OID && len(x.Args) == 2
+func isDistance(op *builtin.Operator, result types.OID) bool {
+	return op.Extension != "" && result == types.Float8OID
 }
 
 // underLimit returns an order of which only the first rows are wanted, as the request for its rows says.

@@ -109,7 +109,7 @@ var (
 )
 
 // boundsOf returns comparisons that follow from a call, and that an index can serve: the range of the texts that begin as a
-// pattern does, or that of the times which compare in a way with a time of another type.
+// pattern does, that of the addresses in a network, or that of the times which compare in a way with a time of another type.
 func (p *planner) boundsOf(x *expr.Expr, own expr.Slots) []*expr.Expr {
 	if x.Kind == expr.Operator {
 		x = x.Args[0]
@@ -128,6 +128,8 @@ func (p *planner) boundsOf(x *expr.Expr, own expr.Slots) []*expr.Expr {
 		}
 	} else if x.Name == "texticlike" && types.IsCaseless(x.Args[0].Type) && x.Args[1].Kind == expr.Const {
 		bounds = foldedPrefixBounds(x.Args[0], x.Args[1].Value.Bytes)
+	} else if at, contains := networkOperands[x.Name]; contains && known(x.Args[at], own) {
+		bounds = networkBounds(x.Args[1-at], x.Args[at])
 	} else if name := strings.Split(x.Name, "_"); len(name) == 3 && timeTypes[name[0]] != 0 && timeTypes[name[2]] != 0 && timeOps[name[1]] != 0 {
 		if known(x.Args[1], own) {
 			bounds = p.timeBounds(x.Args[0], timeTypes[name[0]], timeOps[name[1]], x.Args[1], timeTypes[name[2]])
@@ -169,6 +171,17 @@ func foldedPrefixBounds(operand *expr.Expr, pattern []byte) []*expr.Expr {
 		return expr.Compared(operand, op, text(string(value)).As(operand.Type), expr.OrderOf(operand.Type, types.Order{}))
 	}
 	return []*expr.Expr{bound(expr.GreaterOrEqual, prefix), bound(expr.Less, builtin.Successor(prefix))}
+}
+
+// networkOperands tells which operand of << and its kin is the network that contains the other.
+var networkOperands = map[string]int{"network_sub": 1, "network_subeq": 1, "network_sup": 0, "network_supeq": 0}
+
+func networkBounds(address, network *expr.Expr) []*expr.Expr {
+	last := call("inet_set_masklen", types.InetOID, call("network_broadcast", types.InetOID, network), integer(-1))
+	return []*expr.Expr{
+		expr.Compared(address, expr.GreaterOrEqual, call("network_network", types.InetOID, network), expr.Order{}),
+		expr.Compared(address, expr.LessOrEqual, last, expr.Order{}),
+	}
 }
 
 func (p *planner) timeBounds(operand *expr.Expr, of types.OID, op expr.Comparison, value *expr.Expr, valueType types.OID) (bounds []*expr.Expr) {

@@ -22,9 +22,9 @@ type Class struct {
 func ClassOf(oid types.OID) *Class {
 	switch t := types.ByOID(oid); {
 	case oid == types.JSONBOID:
-		return Documents(jsonKeys)
+		return withPaths(Documents(jsonKeys))
 	case oid == types.TsvectorOID:
-		return &Class{[]string{"@@"}, lexemes, textQuery}
+		return &Class{Operators: []string{"@@"}, Keys: lexemes, Query: textQuery}
 	case IsShape(oid):
 		return shapes(oid)
 	case types.RangeElem(oid) != 0:
@@ -53,7 +53,7 @@ func arrays(elem types.OID) *Class {
 		}
 		return found, err
 	}
-	return &Class{[]string{"@>", "<@", "&&", "="}, keys, func(op string, _ types.OID, v types.Value, meter *types.Meter) (Query, error) {
+	return &Class{Operators: []string{"@>", "<@", "&&", "="}, Keys: keys, Query: func(op string, _ types.OID, v types.Value, meter *types.Meter) (Query, error) {
 		found, err := elements(valueKey, elem, v, meter)
 		switch op {
 		case "<@":
@@ -97,7 +97,7 @@ func decimal(text []byte) uint64 {
 
 // Documents returns the class of values that have names at their top, and values at the ends of paths.
 func Documents(keys func(types.Value, *types.Meter) ([]string, error)) *Class {
-	return &Class{[]string{"@>", "?", "?|", "?&"}, keys, func(op string, _ types.OID, v types.Value, meter *types.Meter) (Query, error) {
+	return &Class{Operators: []string{"@>", "?", "?|", "?&"}, Keys: keys, Query: func(op string, _ types.OID, v types.Value, meter *types.Meter) (Query, error) {
 		switch op {
 		case "?":
 			return All(nameKey + string(v.Bytes)), nil

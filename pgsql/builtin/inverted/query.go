@@ -53,6 +53,22 @@ func All(keys ...string) Query {
 	return AtLeast(len(some), some...)
 }
 
+func (q Query) isEverything() bool { return q.To == "" && q.Need == 0 }
+
+// And asks for all of some queries.
+func And(parts ...Query) Query {
+	parts = slices.DeleteFunc(parts, Query.isEverything)
+	return Query{Need: len(parts), Of: parts}
+}
+
+// Or asks for any of some queries.
+func Or(parts ...Query) Query {
+	if slices.ContainsFunc(parts, Query.isEverything) {
+		return Query{}
+	}
+	return Query{Need: 1, Of: parts}
+}
+
 // Spans returns the parts that name keys.
 func (q *Query) Spans(dst []*Query) []*Query {
 	if q.To != "" {
@@ -85,7 +101,7 @@ const scanShare = 8
 
 // Match returns the rows that meet the query, in a table whose last rowid is given.
 func (q *Query) Match(postings []Posting, last int64, meter *types.Meter) (found Candidates, err error) {
-	if q.To == "" && q.Need == 0 {
+	if q.isEverything() {
 		return Everything(), nil
 	}
 	spans := q.Spans(nil)

@@ -24,7 +24,7 @@ func ranges(elem types.OID) *Class {
 		from, to := hull(elem, all)
 		return []string{RangeKey(valueKey, from, to)}, nil
 	}
-	return &Class{[]string{"@>", "<@", "&&", "="}, keys, func(op string, oid types.OID, v types.Value, _ *types.Meter) (Query, error) {
+	return &Class{Operators: []string{"@>", "<@", "&&", "="}, Keys: keys, Query: func(op string, oid types.OID, v types.Value, _ *types.Meter) (Query, error) {
 		point := types.Bound{Value: types.BoundText(elem, v)}
 		asked := types.Ranges{{Lower: point, Upper: point}}
 		if types.RangeElem(oid) != 0 {

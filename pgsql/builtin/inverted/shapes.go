@@ -25,7 +25,7 @@ func shapes(of types.OID) *Class {
 		}
 		return keys, meter.Charge(KeyWork + len(v.Bytes))
 	}
-	return &Class{[]string{"@>", "<@", "&&", "~="}, keys, func(_ string, oid types.OID, v types.Value, meter *types.Meter) (q Query, _ error) {
+	return &Class{Operators: []string{"@>", "<@", "&&", "~="}, Keys: keys, Query: func(_ string, oid types.OID, v types.Value, meter *types.Meter) (q Query, _ error) {
 		if !IsShape(oid) {
 			return q, nil
 		}
