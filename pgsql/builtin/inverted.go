@@ -1,6 +1,7 @@
 package builtin
 
 import (
+	"bytes"
 	"maps"
 	"slices"
 
@@ -194,4 +195,15 @@ func AppendTerms(terms [][]byte, e *Env, column int, as types.OID, value types.V
 		terms = append(terms, storedKey(types.IntValue(int64(column)), key))
 	}
 	return terms, err
+}
+
+// TermsOfColumn returns those of some results of AppendTerms that belong to one column, as a query names them.
+func TermsOfColumn(terms [][]byte, column int) (own []string) {
+	prefix := storedKey(types.IntValue(int64(column)), "")
+	for _, term := range terms {
+		if rest, is := bytes.CutPrefix(term, prefix); is {
+			own = append(own, string(rest))
+		}
+	}
+	return own
 }

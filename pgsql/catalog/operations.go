@@ -111,6 +111,9 @@ func (e *Edit) dropStatistics(w *opWriter) {
 				if !stays && key.Num == 0 {
 					w.change(DropStatistic(i.OID, int16(n+1)))
 				}
+				if !stays && i.Inverted { // its terms
+					w.change(DropStatistic(i.OID, int16(-n-1)))
+				}
 			}
 		}
 	}

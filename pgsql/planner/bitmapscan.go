@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/exec"
@@ -110,7 +111,8 @@ func (c *scanCosting) invertedBitmap(m match, given []*expr.Expr) bitmap {
 	for _, ix := range c.indexesFor(c.p, given, true) {
 		for n, column := range ix.def.Columns {
 			if m.Column, m.Type = n, ix.def.InvertedAs(column); ix.keys[n].is(m.operand) && m.isServed() {
-				return bitmap{{entries: c.rows * matchShare, cost: min(invertedCost, c.rows/10), index: ix, match: m}}
+				share, _ := c.p.shareByTerms(m)
+				return bitmap{{entries: c.rows * cmp.Or(share, matchShare), cost: min(invertedCost, c.rows/10), index: ix, match: m}}
 			}
 		}
 	}

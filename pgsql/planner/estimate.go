@@ -206,6 +206,11 @@ func (p *planner) remembered(key shareKey, compute func() float64) float64 {
 }
 
 func (p *planner) share(x *expr.Expr, own expr.Slots) float64 {
+	if m, ok := matchOf(x, own); ok && p.boundsOf(x, own) == nil {
+		if share, known := p.shareByTerms(m); known {
+			return share
+		}
+	}
 	switch x.Kind {
 	case expr.And:
 		return p.selectivity(x.Args, own)

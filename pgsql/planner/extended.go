@@ -60,7 +60,7 @@ func (p *planner) bindExtended(of sampledTable) (list []*extended) {
 	t := p.statistics(of.table)
 	for i := 0; t != nil && i < len(t.Extended); i++ {
 		x := &extended{found: t.Extended[i], keys: make([]*expr.Expr, len(t.Extended[i].Keys))}
-		if p.Common.Collations.Catalog.Entity(x.found.OID) == nil { // it has been dropped since the statistics were read
+		if !x.found.OfIndex && p.Common.Collations.Catalog.Entity(x.found.OID) == nil { // it has been dropped since the statistics were read
 			continue
 		}
 		for k, key := range x.found.Keys {

@@ -1,10 +1,12 @@
 package planner
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec/expr"
+	"polyreme/pgsql/types"
 )
 
 // match is an operator that an inverted index may serve, between an expression over some rows and a value that is known before these are read.
@@ -39,4 +41,29 @@ func matchOf(x *expr.Expr, own expr.Slots) (m match, ok bool) {
 
 func (m *match) isServed() bool {
 	return slices.Contains(builtin.InvertedOperators(m.Type), m.Operator)
+}
+
+// shareByTerms estimates which share of the rows meets a match, if an inverted index has statistics for it.
+func (p *planner) shareByTerms(m match) (share float64, known bool) {
+	for _, s := range p.extendedOf(m.operand) {
+		terms := s.found.Keys[0].Terms
+		if terms == nil || s.place(m.operand) != 0 {
+			continue
+		}
+		if m.Type = terms.As; !m.isServed() {
+			continue
+		}
+		return p.remembered(shareKey{qual: m.qual, other: m.operand}, func() float64 {
+			rows, _ := p.sizeOf(p.sampledFor(m.operand.Reads().List()[0]).table)
+			share, _ := p.figure([]*expr.Expr{m.value}, rows, func(v []types.Value) float64 {
+				q, err := m.Query(estimateEnv(nil), v[0])
+				if share, known := terms.Share(q); known && err == nil {
+					return max(share, shareMin)
+				}
+				return matchShare
+			})
+			return cmp.Or(share, matchShare)
+		}), true
+	}
+	return 0, false
 }

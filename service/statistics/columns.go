@@ -169,6 +169,9 @@ func load(conn *sqlite.Conn, cat *catalog.Catalog, tables []*catalog.Relation, c
 	if err != nil || coarse {
 		return all, err
 	}
+	if err := loadIndexes(conn, cat, tables, all, env); err != nil {
+		return nil, err
+	}
 	return all, loadExtended(conn, cat, all, env)
 }
 

@@ -105,9 +105,9 @@ const formulaWork = 2e9
 
 var errFormulaWork = errors.New("too much work for statistics")
 
-// keyValues computes some keys for the rows that have no long value in them. It returns nil if an expression fails.
-func keyValues(cat *catalog.Catalog, keys []distribution.Key, formulas []*expr.Formula, rows []sampledRow) (all [][]types.Value) {
-	env, left := builtin.NewEnv(), int64(formulaWork)
+// formulaEnv returns what expressions are computed with, as long as some work is left.
+func formulaEnv(cat *catalog.Catalog, left int64) *builtin.Env {
+	env := builtin.NewEnv()
 	env.SetTypes(*valueEnv(cat))
 	env.Catalog = catalogFunctions(cat)
 	env.Meter().More = func() (portion int64, err error) {
@@ -116,6 +116,12 @@ func keyValues(cat *catalog.Catalog, keys []distribution.Key, formulas []*expr.F
 		}
 		return portion, err
 	}
+	return env
+}
+
+// keyValues computes some keys for the rows that have no long value in them. It returns nil if an expression fails.
+func keyValues(cat *catalog.Catalog, keys []distribution.Key, formulas []*expr.Formula, rows []sampledRow) (all [][]types.Value) {
+	env := formulaEnv(cat, formulaWork)
 	evaluators := make([]*expr.Evaluator, len(formulas))
 	for k, f := range formulas {
 		if f != nil {

@@ -39,6 +39,7 @@ type counted struct {
 	pages    int64 // of the table, as pg_class.relpages counts them
 	indexes  []indexSize
 	extended []*distribution.Extended
+	keys     []indexColumn
 	// sizesOnly tells that the statistics of the columns and keys stay as they are.
 	sizesOnly bool
 }
@@ -109,6 +110,9 @@ func (a Analyzer) count(ctx context.Context, cat *catalog.Catalog, table *catalo
 	err = a.read(ctx, cat, func(conn *sqlite.Conn) (err error) {
 		if c, err = countOn(conn, cat, table); err == nil {
 			c.extended, err = extend(conn, cat, table, c.rows)
+		}
+		if err == nil {
+			c.keys, err = describeIndexes(conn, cat, table, c.rows)
 		}
 		return err
 	})
@@ -253,7 +257,7 @@ func (c counted) operations(env *types.Env) []catalog.Op {
 	for _, num := range slices.Sorted(maps.Keys(c.columns)) {
 		ops = catalog.AppendOp(ops, showColumn(c.table.OID, num, c.columns[num], float64(c.rows), env))
 	}
-	return append(ops, extendedOps(c.extended, float64(c.rows), env)...)
+	return slices.Concat(ops, extendedOps(c.extended, float64(c.rows), env), c.indexOps(env))
 }
 
 func entryOf(cat *catalog.Catalog, all []counted) *raftlog.Entry {

@@ -13,7 +13,9 @@ import (
 // Extended is what ANALYZE has found for a statistics object: how the values of its keys go together.
 // https://www.postgresql.org/docs/15/planner-stats.html#PLANNER-STATS-EXTENDED
 type Extended struct {
-	OID          uint32
+	OID uint32
+	// OfIndex tells that the OID is that of an index, and that Keys has one of its keys and nothing else.
+	OfIndex      bool
 	Keys         []Key
 	Distinct     map[KeySet]float64 // how many combinations of values two or more keys have
 	Dependencies []Dependency
@@ -27,6 +29,7 @@ type Key struct {
 	Type   types.OID
 	Order  types.Order
 	Values *Column // of an expression
+	Terms  *Terms  // of a key of an inverted index
 }
 
 // KeySet has a bit for each of some keys, by their places.
