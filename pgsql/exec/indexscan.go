@@ -4,7 +4,6 @@ import (
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 )
 
 // IndexScan reads the rows of a table that a range of an index names, in the order of that range. Where the index has all
@@ -74,16 +73,4 @@ func (it *indexScan) next() bool {
 }
 
 // fetch moves to the row that the entry of the index names.
-func (it *indexScan) fetch() {
-	if !it.r.fetchRow(it.table, it.entries.cursor.RowID(), &it.rowid) {
-		expr.Fail(pgerr.New(pgerr.IndexCorrupted, "an index has a key for a row that does not exist").WithHint("REINDEX the table."))
-	}
-}
-
-// fetchRow moves the cursor of a table to a row, and reports whether that exists. key is memory for the search.
-func (r *Run) fetchRow(table storage.Cursor, rowid int64, key *[1]types.Value) bool {
-	r.Charge(5 * rowWork)
-	key[0] = types.IntValue(rowid)
-	table.Until(key[:])
-	return moved(table.Seek(key[:], false, false)) && table.RowID() == rowid
-}
+func (it *indexScan) fetch() { it.r.mustFetch(it.table, it.entries.cursor.RowID(), &it.rowid) }

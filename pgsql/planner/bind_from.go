@@ -150,7 +150,7 @@ func (p *planner) bindTable(r *tree.Entry) (rows relation) {
 			e.tableOID = slots[i]
 		}
 	}
-	if r.Sample != nil && e.rowid == expr.Discard {
+	if e.rowid == expr.Discard && (r.Sample != nil || p.firstLong(r.Relation) != 0) {
 		e.Entry = new(*r)
 		e.Columns = append(slices.Clip(r.Columns), tree.Column{OID: types.Int8OID, Physical: storage.RowID, Hidden: true})
 		e.rowid = p.newSlot()

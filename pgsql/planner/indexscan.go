@@ -232,14 +232,13 @@ func (c *scanCosting) byIndex(s *search, restrictions []restriction, req *reques
 	return c.indexPath(s, o)
 }
 
-// byClusteredIndex returns the path that reads all rows from the index which CLUSTER has named, if that has all their columns, and
-// else nil. CLUSTER moves no rows, but a query then gets them in the order that it expects.
-func (c *scanCosting) byClusteredIndex() *path {
-	if !slices.ContainsFunc(c.table.Indexes, func(i *catalog.Index) bool { return i.Clustered }) {
+// byWholeIndex returns the path that reads all rows from a wanted index which has all their columns, or nil.
+func (c *scanCosting) byWholeIndex(wanted func(*catalog.Index) bool) *path {
+	if !slices.ContainsFunc(c.table.Indexes, wanted) {
 		return nil
 	}
 	for _, ix := range c.allIndexes(c.p) {
-		if ix.def != nil && ix.def.Clustered && ix.def.Where == "" && !ix.def.Inverted && c.used().Within(ix.covers) {
+		if ix.def != nil && wanted(ix.def) && ix.def.Where == "" && !ix.def.Inverted && c.used().Within(ix.covers) {
 			return c.indexPath(&search{index: ix}, ordering{})
 		}
 	}

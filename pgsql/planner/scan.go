@@ -1,11 +1,11 @@
 package planner
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/descriptor"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/storage"
@@ -87,7 +87,11 @@ func (s *scan) plan(p *planner, req request) *path {
 	if s.gone {
 		return best
 	}
-	best = cmp.Or(c.byClusteredIndex(), best)
+	if whole := c.byWholeIndex(func(i *catalog.Index) bool { return i.Clustered }); whole != nil {
+		best = whole // CLUSTER moves no rows, but a query then gets them in the order that it expects.
+	} else if p.firstLong(s.table) != 0 {
+		best = req.cheaper(best, c.byWholeIndex(descriptor.IsOrdered))
+	}
 	var searches []*search
 	for _, ix := range s.usableIndexes(p, req) {
 		found := ix.search(restrictions)
@@ -176,7 +180,12 @@ func (c *scanCosting) reading(s *step, filter []*expr.Expr, need expr.Slots) exe
 	early := c.early(filter, need)
 	late := need.Intersect(c.outputs).Without(early)
 	s.writes = early.Union(late)
-	return exec.Scan{Table: c.tree, Early: c.stored(early), Late: c.stored(late), Filter: s.filter("Filter", filter)}
+	scan := exec.Scan{Table: c.tree, Early: c.stored(early), Late: c.stored(late), Filter: s.filter("Filter", filter)}
+	whole := valuesRead(filter).Union(need)
+	for i, column := range scan.Early {
+		scan.Early[i].NullOnly = !whole.Has(expr.Slot(column.Slot))
+	}
+	return scan
 }
 
 // stored returns the columns of the table for some slots.

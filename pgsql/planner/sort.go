@@ -219,12 +219,13 @@ func (r *limit) plan(p *planner, req request) *path {
 	}
 	in := p.gathered(p.best(r.input, below), below)
 	t := &path{rows: max(min(count, in.rows-offset), 1), startup: in.costFor(offset + shareMin), total: in.costFor(below.rows), sorted: commonKeys(req.order, r.order)}
-	t.build = func(need expr.Slots) *step {
+	build := func(need expr.Slots) *step {
 		s := p.newStep("Limit", t)
 		input := s.input(in.build(need.Union(slotsOfKeys(r.ties))))
 		s.node = &exec.Limit{Input: input, Count: s.eval(r.count), Offset: s.eval(r.offset), Ties: groupKeys(r.ties), Bound: r.bound}
 		return s
 	}
+	t.build = func(need expr.Slots) *step { return p.fetchingLate(r.input, need, build) }
 	return p.filtered(t, req.quals, r.outputs)
 }
 

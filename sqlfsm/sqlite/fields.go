@@ -25,6 +25,7 @@ type fieldReader struct {
 type field struct {
 	place, slot int
 	real        bool        // SQLite stores a whole number of such a column as an integer
+	nullOnly    bool        // storage.Column.NullOnly
 	missing     types.Value // of the rows that were stored before the column was added (columns.go)
 }
 
@@ -48,7 +49,7 @@ func (k *treeCursor) Select(columns []storage.Column) (storage.Reader, error) {
 			r.rowids = append(r.rowids, c.Slot)
 			continue
 		}
-		f := field{place: number, slot: c.Slot, real: all[number].Faffinity == lib.SQLITE_AFF_REAL}
+		f := field{place: number, slot: c.Slot, nullOnly: c.NullOnly, real: all[number].Faffinity == lib.SQLITE_AFF_REAL}
 		if k.index != nil {
 			if f.place = slices.Index(unsafe.Slice(at[int16](k.index.FaiColumn), k.fields), int16(number)); f.place < 0 {
 				return nil, definitionError("no such key: " + k.tree.Name + "." + c.Name)
@@ -131,6 +132,8 @@ func (r *fieldReader) Read(slots []types.Value) (err error) {
 		end := offset + serialSize(serial)
 		if end <= len(record) {
 			data = record[offset:end:end]
+		} else if end == offset || f.nullOnly && serial >= 12 { // The header tells all, so no overflow page is read.
+			data = record[:0:0]
 		} else if data, err = k.overflow(offset, end-offset); err != nil {
 			return err
 		}

@@ -119,6 +119,8 @@ type Column struct {
 	Slot int
 	// Blanks asks the function Select for types.SplitBlanks of the stored value.
 	Blanks bool
+	// NullOnly tells that only whether the value is NULL matters. A reader may then give any other value for one that is not.
+	NullOnly bool
 }
 
 // Reader reads columns of the entry at its cursor.
