@@ -163,6 +163,20 @@ func (s *InvertedSearch) Query(e *Env, value types.Value) (inverted.Query, error
 	return inverted.Or(parts...), elements.Err()
 }
 
+// Orders tells whether the operator is a distance by which the index can order rows.
+func (s *InvertedSearch) Orders() bool {
+	class := invertedClass(nil, s.Type)
+	return class != nil && slices.Contains(class.Distances, s.Operator)
+}
+
+// Rings is inverted.Class.Rings for such an operator.
+func (s *InvertedSearch) Rings(e *Env, value types.Value) ([]inverted.Ring, error) {
+	if value.IsNull() {
+		return nil, nil
+	}
+	return invertedClass(e, s.Type).Rings(s.Operand, value)
+}
+
 // Candidates returns the rows that may meet a query, in a table whose last rowid is given. read gives take the postings
 // of the index from one key to another, until take has enough.
 func (s *InvertedSearch) Candidates(e *Env, q inverted.Query, last int64, read func(from, to []byte, take func(inverted.Posting) bool)) (found inverted.Candidates, err error) {

@@ -67,7 +67,7 @@ func (n *BitmapHeapScan) open(r *Run) iterator {
 	return &bitmapHeapScan{BitmapHeapScan: n, rowReader: rowReader{r: r}}
 }
 
-func (it *bitmapHeapScan) rewind() { it.at, it.inTail = -1, false }
+func (it *bitmapHeapScan) rewind() { it.at = -1 }
 
 func (it *bitmapHeapScan) next() bool {
 	if it.at < 0 {
@@ -95,12 +95,17 @@ func (it *bitmapHeapScan) move() bool {
 	return it.rows.open && moved(it.table.Seek(it.rowid[:], false, false))
 }
 
-func (it *bitmapHeapScan) search() {
+// clear comes before the searches.
+func (it *bitmapHeapScan) clear() {
 	if it.table == nil {
 		it.table, it.searches = it.r.openCursor(it.Table, storage.Fetching), make([]bitmapSearch, len(it.Searches))
 		it.rowReader = it.readerOf(it.r, it.table)
 	}
-	it.rows, it.at = bitmap{listed: it.rows.listed[:0]}, 0
+	it.rows, it.at, it.inTail = bitmap{listed: it.rows.listed[:0]}, 0, false
+}
+
+func (it *bitmapHeapScan) search() {
+	it.clear()
 	for i, s := range it.Searches {
 		before, began := len(it.rows.listed), it.r.counters(s.Counters).begin()
 		if s.Range != nil {

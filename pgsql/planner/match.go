@@ -17,7 +17,10 @@ type match struct {
 }
 
 // commuted has for the operators of inverted indexes those that say the same with the operands swapped.
-var commuted = map[string]string{"@>": "<@", "<@": "@>", "&&": "&&", "=": "=", "~=": "~=", "@@": "@@", "%": "%", "<%": "%>", "<<%": "%>>"}
+var commuted = map[string]string{
+	"@>": "<@", "<@": "@>", "&&": "&&", "=": "=", "~=": "~=", "@@": "@@", "%": "%", "<%": "%>", "<<%": "%>>",
+	"<->": "<->", "<<->": "<->>", "<<<->": "<->>>",
+}
 
 // matchOf returns the match that an expression is for the rows with some slots.
 func matchOf(x *expr.Expr, own expr.Slots) (m match, ok bool) {

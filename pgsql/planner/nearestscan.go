@@ -6,6 +6,7 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
+	"polyreme/pgsql/exec/rowstore"
 	"polyreme/pgsql/planner/distribution"
 	"polyreme/pgsql/types"
 )
@@ -17,7 +18,7 @@ import (
 
 // isDistance tells whether an operator may be one by which an index orders rows.
 func isDistance(op *builtin.Operator, result types.OID) bool {
-	return op.Extension != "" && result == types.Float8OID
+	return (op.Extension != "" || op.Name == "<->") && (result == types.Float8OID || result == types.Float4OID)
 }
 
 // underLimit returns an order of which only the first rows are wanted, as the request for its rows says.
@@ -41,9 +42,9 @@ func filteredAbove(order []sortKey) []sortKey {
 	return order
 }
 
-// byDistance tells whether an index of codes may serve the key.
+// byDistance tells whether an index of codes or of postings may serve the key.
 func (k *sortKey) byDistance() bool {
-	return k.limit != expr.Discard && k.x.Kind == expr.Operator && k.x.Type == types.Float8OID && !k.desc && !k.nullsFirst && !k.loose && !k.x.Volatile()
+	return k.limit != expr.Discard && k.x.Kind == expr.Operator && k.x.Type != types.BoolOID && !k.desc && !k.nullsFirst && !k.loose && !k.x.Volatile()
 }
 
 // keyOverInput is overInput for a key. A distance is passed on also if it has a sub-query or a call, as the value that is searched for often is.
@@ -95,6 +96,7 @@ func (c *scanCosting) byNearest(req request) (best *path) {
 		if class := ix.def.NearestClass(); class != nil && class.Operator == key.x.Name && ix.keys[0].is(operand) && known(value, c.outputs) {
 			best = req.cheaper(best, c.nearestPath(ix, key, value))
 		}
+		best = req.cheaper(best, c.ringPath(ix, key))
 	}
 	return best
 }
@@ -123,6 +125,32 @@ func (c *scanCosting) nearestPath(ix *index, key sortKey, value *expr.Expr) *pat
 			Index: ix.tree, Class: class, Options: ix.def.Options, Filtered: key.filtered, Bound: key.limit,
 			Value: s.eval(value), Distance: s.eval(key.x),
 		}
+		c.showSearch(s, ix, nil)
+		s.showConditions("Order By", key.x)
+		return s
+	}
+	return t
+}
+
+// ringPath returns the path of an exec.RingScan, or nil if an index cannot order rows by a distance.
+func (c *scanCosting) ringPath(ix *index, key sortKey) *path {
+	m, ok := matchOf(key.x, c.outputs)
+	if m.Column = slices.IndexFunc(ix.keys, func(k indexKey) bool { return ok && k.is(m.operand) }); m.Column < 0 {
+		return nil
+	}
+	if m.Type = ix.def.InvertedAs(ix.def.Columns[m.Column]); !m.Orders() || slices.ContainsFunc(c.quals, (*expr.Expr).Volatile) {
+		return nil
+	}
+	const rings, candidates = 4, 4 // that are searched for the first row, and that are looked at for each row
+	t := &path{rows: c.result, sorted: 1, startup: c.p.disabled(distribution.IndexScans) + rings*invertedCost}
+	t.total = t.startup + candidates*c.rows*(c.descent()+c.p.costOf(key.x)+c.p.costOf(c.quals...))
+	t.build = func(need expr.Slots) *step {
+		s, reads := c.newStep("Index Scan", t), key.x.Reads().Intersect(c.outputs)
+		node := &exec.RingScan{Scan: c.reading(s, c.quals, need), Distance: s.eval(key.x), Key: c.p.newSlot(), RowID: c.p.newSlot()}
+		node.Early = c.stored(c.early(c.quals, need).Union(reads))
+		node.Search = exec.InvertedSearch{Index: ix.tree, InvertedSearch: m.InvertedSearch, Value: s.eval(m.value)}
+		node.Sorting = rowstore.NewSorting([]rowstore.Key{{Slot: node.Key, Order: key.order}}, expr.SlotsOf(node.RowID))
+		s.node, s.writes = node, s.writes.Union(reads)
 		c.showSearch(s, ix, nil)
 		s.showConditions("Order By", key.x)
 		return s

@@ -16,6 +16,16 @@ type Class struct {
 	Keys func(v types.Value, meter *types.Meter) ([]string, error)
 	// Query returns what an operator asks for, whose right operand is a value of a type.
 	Query func(op string, oid types.OID, v types.Value, meter *types.Meter) (Query, error)
+	// Distances are the operators by which it can order rows.
+	Distances []string
+	// Rings returns ever wider surroundings of the right operand of such an operator.
+	Rings func(oid types.OID, v types.Value) ([]Ring, error)
+}
+
+// Ring is a query that finds all rows whose distance from a value is less than a radius, and perhaps others.
+type Ring struct {
+	Query  func() Query
+	Radius float64
 }
 
 // ClassOf returns the class of a built-in type, nil where it has none.

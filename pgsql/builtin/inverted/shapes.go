@@ -25,16 +25,35 @@ func shapes(of types.OID) *Class {
 		}
 		return keys, meter.Charge(KeyWork + len(v.Bytes))
 	}
-	return &Class{Operators: []string{"@>", "<@", "&&", "~="}, Keys: keys, Query: func(_ string, oid types.OID, v types.Value, meter *types.Meter) (q Query, _ error) {
+	query := func(_ string, oid types.OID, v types.Value, meter *types.Meter) (Query, error) {
 		if !IsShape(oid) {
-			return q, nil
+			return Query{}, nil
 		}
-		for i, side := range sides(oid, v) {
-			from, to := side.places(side.tolerance())
-			q.Need, q.Of = q.Need+1, append(q.Of, Query{Need: 1, Of: Overlapping(axes[i], from, to)})
-		}
-		return q, meter.Charge(KeyWork + len(v.Bytes))
-	}}
+		return around(sides(oid, v), 0), meter.Charge(KeyWork + len(v.Bytes))
+	}
+	return &Class{Operators: []string{"@>", "<@", "&&", "~="}, Keys: keys, Query: query, Distances: []string{"<->"}, Rings: shapeRings}
+}
+
+// around asks for the values whose boxes come within a distance of a box.
+func around(box [len(axes)]side, distance float64) (q Query) {
+	for i, side := range box {
+		from, to := side.places(distance + side.tolerance())
+		q.Need, q.Of = q.Need+1, append(q.Of, Query{Need: 1, Of: Overlapping(axes[i], from, to)})
+	}
+	return q
+}
+
+// shapeRings knows nothing of how close the rows are. It begins with a radius that is small beside the coordinates.
+func shapeRings(oid types.OID, v types.Value) (rings []Ring, _ error) {
+	if !IsShape(oid) {
+		return nil, nil
+	}
+	const count, growth = 24, 3
+	box := sides(oid, v)
+	for radius := max(1, math.Abs(box[0].low), math.Abs(box[1].low)) / 1e4; len(rings) < count; radius *= growth {
+		rings = append(rings, Ring{func() Query { return around(box, radius) }, radius * (1 - 1e-9)})
+	}
+	return rings, nil
 }
 
 // side is how far a value extends along an axis.

@@ -14,7 +14,11 @@ import (
 
 // trigramClass is gin_trgm_ops and gist_trgm_ops.
 func trigramClass(e *builtin.Env) *inverted.Class {
-	return &inverted.Class{Operators: []string{"~~", "~~*", "~", "~*", "%", "%>", "%>>"}, Keys: trigramIndex{e}.trigramKeys, Query: trigramIndex{e}.trigramQuery}
+	c := trigramIndex{e}
+	return &inverted.Class{
+		Operators: []string{"~~", "~~*", "~", "~*", "%", "%>", "%>>"}, Keys: c.trigramKeys, Query: c.trigramQuery,
+		Distances: []string{"<->", "<->>", "<->>>"}, Rings: c.rings,
+	}
 }
 
 func (c trigramIndex) trigramKeys(v types.Value, _ *types.Meter) ([]string, error) {
@@ -47,6 +51,17 @@ func (c trigramIndex) trigramQuery(op string, _ types.OID, v types.Value, _ *typ
 	keys, err := c.trigramKeys(v, nil)
 	const rounding = 1 - 1e-6 // similarities have single precision
 	return inverted.AtLeast(int(math.Ceil(least*rounding*float64(len(keys)))), keys...), err
+}
+
+// rings asks for fewer and fewer of a text's trigrams. No similarity is above the share of these that a row has.
+func (c trigramIndex) rings(_ types.OID, v types.Value) (rings []inverted.Ring, _ error) {
+	keys, err := c.trigramKeys(v, nil)
+	const rounding = 1e-6
+	for need := (2*len(keys) + 2) / 3; need > 0; need = 2 * need / 3 {
+		query := func() inverted.Query { return inverted.AtLeast(need, keys...) }
+		rings = append(rings, inverted.Ring{Query: query, Radius: 1 - float64(need-1)/float64(len(keys)) - rounding})
+	}
+	return rings, err
 }
 
 // patternTrigrams returns trigrams that all texts have which are LIKE a pattern.
