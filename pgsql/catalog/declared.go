@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -27,7 +28,7 @@ func (c *Catalog) VersionOf(oid uint32) uint64 {
 	case AuthorityRelation:
 		return c.authorityVersion
 	}
-	if t := c.Declared(types.OID(oid)); t != nil {
+	if t := c.Declared(types.OID(oid)); t != nil && oid >= FirstUserOID {
 		return t.Version
 	}
 	if r := c.relations.get(oid); r != nil {
@@ -61,9 +62,9 @@ func (c *Catalog) Declared(oid types.OID) *Type {
 	if !types.IsDeclared(oid) {
 		return nil
 	}
-	t := c.types.get(oid)
+	t := c.TypeByOID(oid)
 	if t != nil && t.Elem != 0 {
-		return c.types.get(t.Elem)
+		return c.TypeByOID(t.Elem)
 	}
 	return t
 }
@@ -226,7 +227,7 @@ func (l *loader) readTypes() error {
 // enum by their numbers: they mean the same whatever types and values are called later.
 
 // TypeMark is the name of a declared type in texts of the catalog.
-func TypeMark(oid types.OID) string { return `"` + oidText(uint32(oid)) + `"` }
+func TypeMark(oid types.OID) string { return fmt.Sprintf(`"%010d"`, oid) }
 
 // MarkedType is the inverse of TypeMark, without the quotes; it returns 0 for other names.
 func MarkedType(name string) types.OID {
@@ -278,7 +279,7 @@ func (p *Printer) enumText(stored string, oid types.OID) string {
 // scanTypes replaces the names of declared types, each together with the literal before it, if
 // there is one.
 func scanTypes(text string, replace func(literal *string, oid types.OID) string) string {
-	if !strings.Contains(text, `"1`) && !strings.Contains(text, `"2`) {
+	if !strings.Contains(text, `"0`) && !strings.Contains(text, `"1`) && !strings.Contains(text, `"2`) {
 		return text
 	}
 	var b strings.Builder

@@ -111,7 +111,7 @@ func (c *Catalog) addFunction(f *Function) {
 // valueType returns the type that the values of a type have: that which a domain is over.
 func (c *Catalog) valueType(oid types.OID) types.OID {
 	oid = c.BaseType(oid)
-	if t := c.types.get(oid); t != nil && t.Relation != 0 {
+	if t := c.TypeByOID(oid); t != nil && t.Relation != 0 {
 		return types.RecordOID
 	}
 	return oid

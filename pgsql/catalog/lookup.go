@@ -70,14 +70,22 @@ func (c *Catalog) CreationSchema(searchPath []string) *Schema {
 	return nil
 }
 
-// Type returns the user-defined type name of the schema, or nil. Built-in
+// Type returns the declared type name of the schema, or nil. Built-in
 // types are in package types.
 func (c *Catalog) Type(schema uint32, name string) *Type {
-	return c.typeNames.get(objectName{schema, name})
+	if t := c.typeNames.get(objectName{schema, name}); t != nil || schema >= FirstUserOID {
+		return t
+	}
+	return c.asCatalogRow(loadSystemTypes().byName[objectName{schema, name}])
 }
 
-// TypeByOID returns the user-defined type oid, or nil.
-func (c *Catalog) TypeByOID(oid types.OID) *Type { return c.types.get(oid) }
+// TypeByOID returns the declared type oid, or nil.
+func (c *Catalog) TypeByOID(oid types.OID) *Type {
+	if types.CatalogRow(oid) != 0 {
+		return c.asCatalogRow(loadSystemTypes().byOID[oid])
+	}
+	return c.types.get(oid)
+}
 
 // ResolveType returns the user-defined type that the unqualified name means
 // under the search path, or nil. The caller looks for built-in types first,
@@ -90,7 +98,7 @@ func (c *Catalog) ResolveType(searchPath []string, name string) *Type {
 			}
 		}
 	}
-	return nil
+	return c.Type(PgCatalogOID, name)
 }
 
 // Index returns the index oid, or nil.

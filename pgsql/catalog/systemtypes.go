@@ -7,8 +7,7 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// systemTypes are the types of the system that pgsql/types does not know, as no value
-// has them here: rows of the catalogs, information_schema's domains, their arrays.
+// systemTypes are the types of the system whose names pgsql/types does not know: rows of the catalogs, information_schema's domains, their arrays.
 type systemTypes struct {
 	byOID  map[types.OID]*Type
 	byName map[objectName]*Type
@@ -22,7 +21,7 @@ var loadSystemTypes = sync.OnceValue(func() *systemTypes {
 			OID: types.OID(fieldOID(f[0])), Name: f[1], Schema: fieldOID(f[2]), Owner: fieldOID(f[3]), Kind: fieldChar(f[4]),
 			Relation: fieldOID(f[5]), Elem: types.OID(fieldOID(f[6])), Array: types.OID(fieldOID(f[7])),
 		}
-		if types.ByOID(t.OID) == nil {
+		if types.CatalogRow(t.OID) != 0 || types.ByOID(t.OID) == nil {
 			s.byOID[t.OID] = t
 			s.byName[objectName{t.Schema, t.Name}] = t
 		}
@@ -33,6 +32,14 @@ var loadSystemTypes = sync.OnceValue(func() *systemTypes {
 	syscat.Select18("pg_type", columns)(read)
 	return s
 })
+
+// asCatalogRow returns one of these if its values have the rows of a relation that the catalog has at its level. Otherwise it returns nil, also for nil.
+func (c *Catalog) asCatalogRow(t *Type) *Type {
+	if t == nil || types.CatalogRow(t.OID) == 0 || c.RelationByOID(loadSystemTypes().byOID[types.CatalogRow(t.OID)].Relation) == nil {
+		return nil
+	}
+	return t
+}
 
 // anyType returns the type oid, a user's or one of systemTypes, or nil.
 func (c *Catalog) anyType(oid types.OID) *Type {

@@ -82,7 +82,7 @@ func (c *Catalog) CompositesOf(v *View) (list []uint32) {
 func (c *Catalog) appendComposites(list []uint32, of types.OID) []uint32 {
 	first := len(list)
 	add := func(of types.OID) {
-		if r := c.Composite(of); r != nil && !slices.Contains(list[first:], r.OID) {
+		if r := c.Composite(of); r != nil && !r.System && !slices.Contains(list[first:], r.OID) {
 			list = append(list, r.OID)
 		}
 	}

@@ -195,6 +195,15 @@ func (d *Planner) checkStorable(column string, oid types.OID) {
 	if bt := types.ByOID(oid); bt == nil || bt.Kind == 'p' || bt.Kind == 'c' && !types.IsComposite(oid) {
 		d.failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" has pseudo-type %s", column, d.names.TypeText(oid))
 	}
+	d.refuseCatalogRows(oid)
+}
+
+// refuseCatalogRows keeps the rows of system relations from being stored, since these get other columns at another level.
+func (d *Planner) refuseCatalogRows(oid types.OID) {
+	if types.CatalogRow(oid) != 0 {
+		d.fail(-1, pgerr.Unsupported("storing values of type %s is not supported", d.names.TypeText(oid)).
+			WithHint("Store the columns one by one, as CREATE TABLE … (LIKE …) does, or store to_jsonb of the row."))
+	}
 }
 
 // addSerial makes the sequence of a serial column.

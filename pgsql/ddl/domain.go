@@ -26,6 +26,7 @@ func (d *Planner) CreateDomain(s *ast.CreateDomainStmt) *Change {
 	if t := types.ByOID(oid); t == nil || t.Kind == 'p' {
 		d.failf(s.Type.Pos(), pgerr.DatatypeMismatch, "\"%s\" is not a valid base type for a domain", s.Type)
 	}
+	d.refuseCatalogRows(oid)
 	value := &catalog.Column{Type: oid}
 	d.setCollation(value, over, s.Collation)
 	t := d.Edit.NewDomain(schema, name, d.Edit.ArrayName(schema.OID, name), d.names.Role().OID, oid, typmod)

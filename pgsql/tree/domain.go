@@ -81,7 +81,7 @@ func RowType(x Expr) types.OID {
 	if !ok || !row.Whole || row.Entry == nil {
 		return x.Type()
 	}
-	if r := cmp.Or(row.Entry.View, row.Entry.Relation); r != nil && r.RowType != 0 && !r.System {
+	if r := cmp.Or(row.Entry.View, row.Entry.Relation); r != nil && r.RowType != 0 {
 		return types.OID(r.RowType)
 	}
 	return cmp.Or(row.Entry.ResultType, x.Type())

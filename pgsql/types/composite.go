@@ -15,14 +15,16 @@ import (
 func CompositeOID(n uint32) OID { return EnumOID(n) + 4 }
 
 // IsComposite tells whether a type is that of the rows of a relation.
-func IsComposite(oid OID) bool { return IsDeclared(oid) && oid%declaredStep == 4 }
+func IsComposite(oid OID) bool {
+	return isNumbered(oid) && oid%declaredStep == 4 || oid != 0 && CatalogRow(oid) == oid
+}
 
 // IsRow tells whether a type is a composite one, or record.
 func IsRow(oid OID) bool { return oid == RecordOID || IsComposite(oid) }
 
-func compositeType(oid OID) *Type {
+func compositeType(oid, array OID) *Type {
 	t := &Type{
-		OID: oid, Name: "record", Len: -1, Kind: 'c', Category: 'C', Delim: ',', Array: oid + 1,
+		OID: oid, Name: "record", Len: -1, Kind: 'c', Category: 'C', Delim: ',', Array: array,
 		Input: "record_in", Output: "record_out", Send: "record_send", Align: 'd', Storage: 'x', Implemented: true,
 	}
 	t.behaviour = behaviour{

@@ -39,16 +39,19 @@ func EnumOID(n uint32) OID {
 func DomainOID(n uint32) OID { return EnumOID(n) + 2 }
 
 // IsDomain tells whether a type is a domain that a schema declares.
-func IsDomain(oid OID) bool { return IsDeclared(oid) && oid%declaredStep == 2 }
+func IsDomain(oid OID) bool { return isNumbered(oid) && oid%declaredStep == 2 }
 
 // IsDomainArray tells whether a type is the array over a domain, whose OID is the one before.
-func IsDomainArray(oid OID) bool { return IsDeclared(oid) && oid%declaredStep == 3 }
+func IsDomainArray(oid OID) bool { return isNumbered(oid) && oid%declaredStep == 3 }
 
 // Made returns the number that a declared type was made with.
 func Made(oid OID) uint32 { return uint32((oid - DeclaredFrom) / declaredStep) }
 
-// IsDeclared tells whether a schema declares the type.
-func IsDeclared(oid OID) bool { return oid >= DeclaredFrom && oid < DeclaredEnd }
+// IsDeclared tells whether a schema declares the type. That is so for the rows of the system catalogs, too.
+func IsDeclared(oid OID) bool { return isNumbered(oid) || CatalogRow(oid) != 0 }
+
+// isNumbered tells whether a type has an OID of that range.
+func isNumbered(oid OID) bool { return oid >= DeclaredFrom && oid < DeclaredEnd }
 
 // declaredTypes keeps the rows that were asked for last. A row depends on nothing but its
 // OID, so that it does not matter who made it.
@@ -57,8 +60,8 @@ var declaredTypes [256]atomic.Pointer[Type]
 // declaredByOID returns the row of a type that schemas declare, without its name. Domains have
 // none: no value is of them.
 func declaredByOID(oid OID) *Type {
-	if !IsDeclared(oid) {
-		return nil
+	if !isNumbered(oid) {
+		return catalogRowType(oid)
 	}
 	kept := &declaredTypes[oid%OID(len(declaredTypes))]
 	if t := kept.Load(); t != nil && t.OID == oid {
@@ -69,7 +72,7 @@ func declaredByOID(oid OID) *Type {
 	case 0:
 		t = enumType(oid)
 	case 4:
-		t = compositeType(oid)
+		t = compositeType(oid, oid+1)
 	case 1, 5:
 		t = arrayType(declaredByOID(oid - 1))
 	case 6, 7:

@@ -68,7 +68,7 @@ func ByOID(oid OID) *Type {
 	if i := typeByOID[oid]; i != 0 {
 		return &typeTable[i-1]
 	}
-	return nil
+	return catalogRowType(oid)
 }
 
 // ByName returns the built-in type with the typname name ("int4", "_text"), or

@@ -14,7 +14,7 @@ func (l *Names) TypeText(oid types.OID) string { return l.FullTypeText(oid, -1) 
 
 // FullTypeText is TypeText with the typmod.
 func (l *Names) FullTypeText(oid types.OID, typmod int32) string {
-	if uint32(oid) < catalog.FirstUserOID {
+	if uint32(oid) < catalog.FirstUserOID && types.CatalogRow(oid) == 0 {
 		return types.FormatType(oid, typmod)
 	}
 	p := catalog.Printer{Catalog: l.Catalog, Path: l.Options.SearchPath}
@@ -37,9 +37,9 @@ func (l *Names) NameOfType(oid types.OID, typmod int32) *ast.TypeName {
 // OIDs, and the values of enums by their numbers.
 func (l *Names) stored() bool { return !l.Source && (l.Views > 0 || !l.planning) }
 
-// UseType records that the statement depends on a type, if a schema declares it.
+// UseType records that the statement depends on a type, if a user can change it.
 func (l *Names) UseType(oid types.OID) {
-	if t := l.Catalog.Declared(oid); t != nil && !slices.Contains(l.Found.Types, t) {
+	if t := l.Catalog.Declared(oid); t != nil && types.CatalogRow(oid) == 0 && !slices.Contains(l.Found.Types, t) {
 		l.Found.Types = append(l.Found.Types, t)
 		for _, f := range l.Catalog.Fields(t.OID) {
 			l.UseType(f.Type)

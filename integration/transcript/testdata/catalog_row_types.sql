@@ -1,0 +1,23 @@
+-- The rows of the system's catalogs and views are types.
+CREATE SCHEMA catalog_row_types;
+SET search_path = catalog_row_types;
+SELECT NULL::pg_roles, pg_typeof(NULL::pg_catalog.pg_class[]), (NULL::information_schema.tables).table_name;
+SELECT pg_typeof(n), (n::text::pg_namespace).nspname FROM pg_namespace n WHERE nspname = 'catalog_row_types';
+CREATE FUNCTION activity() RETURNS SETOF pg_stat_activity LANGUAGE sql SECURITY DEFINER AS 'SELECT * FROM pg_catalog.pg_stat_activity';
+CREATE VIEW own AS SELECT state FROM activity() WHERE pid = pg_backend_pid();
+TABLE own;
+CREATE FUNCTION name_of(c pg_class) RETURNS name RETURN c.relname;
+CREATE FUNCTION kinds() RETURNS SETOF pg_am LANGUAGE plpgsql AS $$ DECLARE a pg_am; b pg_am%ROWTYPE; all_ pg_am[]; BEGIN SELECT * INTO a FROM pg_am WHERE amname = 'btree'; b := a; all_ := all_ || b; RETURN NEXT all_[1]; RETURN QUERY SELECT * FROM pg_am WHERE amname = 'hash'; END $$;
+SELECT name_of(c), c.name_of FROM pg_class c WHERE oid = 'own'::regclass;
+SELECT oid, amname FROM kinds();
+SELECT (unnest(array_agg(a))).amname FROM pg_am a WHERE amname = 'gin';
+SELECT rolname, rolsuper FROM jsonb_populate_record(NULL::pg_roles, '{"rolname": "ann", "rolsuper": true}');
+CREATE VIEW typed AS SELECT NULL::pg_am AS a, (NULL::pg_roles).rolname;
+TABLE typed;
+SELECT pg_get_viewdef('typed');
+SELECT oid::regprocedure, pg_get_function_result(oid), prorettype::regtype FROM pg_proc WHERE pronamespace = 'catalog_row_types'::regnamespace ORDER BY proname;
+DROP TYPE pg_roles;
+ALTER TYPE pg_roles RENAME TO others;
+DROP FUNCTION name_of(pg_class);
+SET client_min_messages = warning;
+DROP SCHEMA catalog_row_types CASCADE;
