@@ -61,8 +61,8 @@ func (e *Env) appendJSONTime(dst []byte, oid types.OID, v types.Value) []byte {
 	}
 	if i := bytes.IndexByte(text, ' '); i > 0 {
 		text[i] = 'T'
-		if n := len(text); oid == types.TimestamptzOID && n > 3 && (text[n-3] == '+' || text[n-3] == '-') {
-			text = append(text, ":00"...)
+		if oid == types.TimestamptzOID {
+			text = withZoneMinutes(text)
 		}
 	}
 	dst = append(append(dst, '"'), text...)
@@ -423,4 +423,12 @@ func (e *Env) nullKey(at15 error) error {
 		return pgerr.New(pgerr.NullValueNotAllowed, "null value not allowed for object key")
 	}
 	return at15
+}
+
+// withZoneMinutes adds the minutes to a time that ends with an offset of whole hours.
+func withZoneMinutes(text []byte) []byte {
+	if sign := bytes.LastIndexAny(text, "+-"); sign > 0 && bytes.IndexByte(text[sign:], ':') < 0 {
+		return append(text, ":00"...)
+	}
+	return text
 }

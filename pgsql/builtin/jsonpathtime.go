@@ -166,8 +166,8 @@ func momentItem(m types.Moment) []byte {
 	text := types.AppendText(nil, m.Type, -1, m.Value, iso)
 	text, early := bytes.CutSuffix(text, []byte(" BC"))
 	text = bytes.Replace(text, []byte(" "), []byte("T"), 1)
-	if hasZone(m.Type) && bytes.LastIndexAny(text, "+-") == len(text)-len("+00") {
-		text = append(text, ":00"...)
+	if hasZone(m.Type) {
+		text = withZoneMinutes(text)
 	}
 	if early {
 		text = append(text, " BC"...)

@@ -137,8 +137,8 @@ func xmlMoment(e *Env, oid types.OID, v types.Value) ([]byte, error) {
 	if bytes.HasSuffix(text, []byte("infinity")) {
 		return nil, pgerr.New(pgerr.DatetimeFieldOverflow, "%s out of range", word).WithDetail("XML does not support infinite %s values.", word)
 	}
-	if oid == types.TimestamptzOID && bytes.LastIndexAny(text, "+-") == len(text)-len("+00") {
-		text = append(text, ":00"...)
+	if oid == types.TimestamptzOID {
+		text = withZoneMinutes(text)
 	}
 	return text, nil
 }

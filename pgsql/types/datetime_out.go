@@ -93,7 +93,10 @@ func appendOffset(dst []byte, offset int) []byte {
 	if offset < 0 {
 		sign, offset = '-', -offset
 	}
-	dst = append2(append(dst, sign), offset/3600)
+	if dst = append(dst, sign); offset >= 100*3600 {
+		dst = append(dst, '0'+byte(offset/3600/100))
+	}
+	dst = append2(dst, offset/3600%100)
 	if offset%3600 != 0 {
 		dst = append2(append(dst, ':'), offset/60%60)
 		if offset%60 != 0 {
