@@ -35,7 +35,7 @@ func (c *Catalog) Fields(oid types.OID) (fields []types.RecordField) {
 	}
 	for _, column := range r.Columns {
 		if !column.Dropped {
-			fields = append(fields, types.RecordField{Name: column.Name, Type: column.Type, Typmod: column.Typmod})
+			fields = append(fields, types.RecordField{Name: column.Name, Type: column.Type, Typmod: column.Typmod, Domain: column.Domain})
 		}
 	}
 	return fields

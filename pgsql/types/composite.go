@@ -30,7 +30,8 @@ func compositeType(oid, array OID) *Type {
 	t.behaviour = behaviour{
 		input:   withEnv(func(text []byte, env *Env) (Value, error) { return recordIn(oid, text, env) }),
 		receive: withEnv(func(data []byte, env *Env) (Value, error) { return recordRecv(oid, data, env) }),
-		output:  recordOut, send: recordSend, collation: RecordCollation, compare: CompareRecords,
+		send:    func(dst []byte, v Value, env *Env) []byte { return compositeSend(dst, oid, v, env) },
+		output:  recordOut, collation: RecordCollation, compare: CompareRecords,
 	}
 	return t
 }
@@ -113,6 +114,13 @@ func cutField(text []byte) (field, rest []byte) {
 		}
 	}
 	return field, nil
+}
+
+func compositeSend(dst []byte, oid OID, v Value, env *Env) []byte {
+	if env == nil || env.Fields == nil {
+		return recordSend(dst, v, env)
+	}
+	return sendFields(dst, v, env.Fields(oid), env)
 }
 
 // recordRecv is record_recv.

@@ -40,7 +40,7 @@ func UnsignZeros(oid OID, v Value) Value {
 	case IsRow(oid):
 		var row []byte
 		for r := ReadRecord(v.Bytes); r.Next(); {
-			row = AppendRecord(row, AppendRecordField(nil, RecordField{string(r.Name), r.Type, r.Typmod}), UnsignZeros(r.Type, r.Value))
+			row = AppendRecord(row, AppendRecordField(nil, RecordField{Name: string(r.Name), Type: r.Type, Typmod: r.Typmod}), UnsignZeros(r.Type, r.Value))
 		}
 		return TextBytes(row)
 	}

@@ -1,6 +1,7 @@
 package types
 
 import (
+	"cmp"
 	"encoding/binary"
 	"math"
 
@@ -31,6 +32,8 @@ type RecordField struct {
 	Name   string
 	Type   OID
 	Typmod int32
+	// Domain is that of an attribute of a composite type, or 0. A value does not have it.
+	Domain OID
 }
 
 // AppendRecordField appends the description of a field, as AppendRecord wants it.
@@ -182,11 +185,18 @@ func quoteRecordField(dst []byte, from int) []byte {
 }
 
 // recordSend is record_send.
-func recordSend(dst []byte, v Value, env *Env) []byte {
+func recordSend(dst []byte, v Value, env *Env) []byte { return sendFields(dst, v, nil, env) }
+
+// sendFields is recordSend for a row of some attributes, which may be unknown. Drivers compare the type of each field with the declared one.
+func sendFields(dst []byte, v Value, attributes []RecordField, env *Env) []byte {
 	start, fields := len(dst), 0
 	dst = append(dst, 0, 0, 0, 0)
 	for r := ReadRecord(v.Bytes); r.Next(); fields++ {
-		dst = binary.BigEndian.AppendUint32(dst, uint32(r.Type))
+		declared := r.Type
+		if fields < len(attributes) {
+			declared = cmp.Or(attributes[fields].Domain, declared)
+		}
+		dst = binary.BigEndian.AppendUint32(dst, uint32(declared))
 		if r.Value.IsNull() {
 			dst = binary.BigEndian.AppendUint32(dst, 1<<32-1)
 			continue
