@@ -184,23 +184,24 @@ func (a *Analyzer) array(s *Scope, e *ast.ArrayExpr) tree.Expr {
 	return x
 }
 
-// arrayOf is ARRAY[…]::t[]: the elements are coerced to t one by one.
+// arrayOf is ARRAY[…]::t[]: the elements are coerced to t one by one, or all to t[] if one is an array.
 func (a *Analyzer) arrayOf(s *Scope, e *ast.ArrayExpr, elem, oid types.OID, typmod int32) tree.Expr {
 	x := &tree.Array{Base: tree.Typed(oid, typmod, e.Pos()), Elem: elem}
 	for _, item := range e.Elems {
 		if sub, ok := item.(*ast.ArrayExpr); ok {
-			x.Nested = true
 			x.Elems = append(x.Elems, a.arrayOf(s, sub, elem, oid, typmod))
-			continue
+		} else {
+			x.Elems = append(x.Elems, a.expr(s, item))
 		}
-		y := a.expr(s, item)
-		if typeconv.Elem(y.Type()) != 0 {
-			x.Nested = true
-			x.Elems = append(x.Elems, a.castExplicit(y, oid, typmod, e.Pos()))
-			continue
+	}
+	x.Nested = slices.ContainsFunc(x.Elems, func(y tree.Expr) bool { return typeconv.Elem(y.Type()) != 0 })
+	for i, y := range x.Elems {
+		if _, written := e.Elems[i].(*ast.ArrayExpr); x.Nested && !written {
+			x.Elems[i] = a.castExplicit(y, oid, typmod, y.Position())
+		} else if !x.Nested {
+			x.From = tree.CommonConst(x.From, i, y)
+			x.Elems[i] = a.asBase(a.castExplicit(y, elem, typmod, e.Pos()), elem)
 		}
-		x.From = tree.CommonConst(x.From, len(x.Elems), y)
-		x.Elems = append(x.Elems, a.asBase(a.castExplicit(y, elem, typmod, e.Pos()), elem))
 	}
 	if x.From == elem || x.From == types.UnknownOID {
 		x.From = 0
