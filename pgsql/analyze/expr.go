@@ -292,7 +292,7 @@ func (a *Analyzer) staysWhole(x tree.Expr) bool {
 func (a *Analyzer) distinct(s *Scope, e *ast.DistinctExpr) tree.Expr {
 	left, right := a.expr(s, e.Left), a.expr(s, e.Right)
 	if l, ok := left.(*tree.Row); ok {
-		if r, ok := right.(*tree.Row); ok && !l.OfTrigger() && !a.staysWhole(l) && !a.staysWhole(r) {
+		if r, ok := right.(*tree.Row); ok && a.comparesByFields(l, r) {
 			return a.distinctRows(l, r, e.Not, e.Pos())
 		}
 	}

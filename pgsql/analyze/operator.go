@@ -33,7 +33,7 @@ func (a *Analyzer) makeOp(name ast.Operator, left, right tree.Expr, pos int) tre
 	}
 	if l, ok := left.(*tree.Row); ok {
 		if r, ok := right.(*tree.Row); ok {
-			if l.Whole && r.Whole && !l.OfTrigger() && !a.staysWhole(l) && !a.staysWhole(r) && (name.Is("=") || name.Is("<>")) && sameTypes(l.Args, r.Args) {
+			if l.Whole && r.Whole && a.comparesByFields(l, r) && (name.Is("=") || name.Is("<>")) && sameTypes(l.Args, r.Args) {
 				return a.equalRows(l, r, name.Is("="), pos)
 			}
 			if l.Written() && r.Written() {

@@ -11,6 +11,13 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
+// comparesByFields tells whether the equality of two rows is spelled out. PostgreSQL asks for the operator of a field only when it gets there,
+// unless both rows are written with ROW. So rows with a field such as json are compared as values.
+func (a *Analyzer) comparesByFields(l, r *tree.Row) bool {
+	lacksEquality := func(x tree.Expr) bool { return a.names.Unordered(x.Type()) }
+	return !l.OfTrigger() && !a.staysWhole(l) && !a.staysWhole(r) && (l.Written() && r.Written() || !slices.ContainsFunc(l.Args, lacksEquality))
+}
+
 // distinctRows is IS [NOT] DISTINCT FROM over rows. A NULL is distinct from a row of NULLs.
 func (a *Analyzer) distinctRows(l, r *tree.Row, not bool, pos int) tree.Expr {
 	x := a.distinctFields(l, r, not, pos)
