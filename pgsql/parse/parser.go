@@ -9,7 +9,7 @@ import (
 )
 
 // depthMax bounds how deep expressions, queries and joins may nest.
-const depthMax = 1000
+const depthMax = 5000
 
 // heightMax bounds how high a tree may be. Operators that follow one another on
 // one level make a tree as high as they are many, so this is not depthMax; it

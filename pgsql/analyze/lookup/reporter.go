@@ -64,9 +64,8 @@ func (r *Reporter) Check(pos int, err error) {
 	}
 }
 
-// depthMax bounds the recursion of analysis; SQLite's own expression depth
-// limit is 1000.
-const depthMax = 1000
+// depthMax bounds the recursion of analysis. PostgreSQL's default stack ends at about the same depth.
+const depthMax = 5000
 
 // Enter counts a level of recursion; leave ends it.
 func (r *Reporter) Enter(pos int) {
