@@ -256,7 +256,7 @@ func (g *groupCheck) dependent(v *tree.Var) bool {
 	if v.Entry.Kind != tree.RelationEntry {
 		return false
 	}
-	pk := v.Entry.Relation.PrimaryKey()
+	pk := v.Entry.Relation.DeclaredPrimaryKey()
 	if pk == nil || pk.Deferrable {
 		return false
 	}
