@@ -314,6 +314,8 @@ func (d *Planner) functionLanguage(name string) string {
 			break
 		} else if x != nil {
 			d.fail(-1, extension.LoadsCode(x.Name))
+		} else if !d.names.Role().Superuser {
+			d.failf(-1, pgerr.InsufficientPrivilege, "permission denied for language c")
 		}
 		d.fail(-1, pgerr.Unsupported("functions in language %s are not supported", name).
 			WithHint("Write the function in SQL or PL/pgSQL."))
