@@ -12,7 +12,7 @@ import (
 // take sixteen times as many.
 func TestArrayLoopsGrowLinearly(t *testing.T) {
 	n := sqltest.Start(t, 1).Nodes[0]
-	for _, body := range []string{"a := a || i", "a := a || abs(i)", "a[i] := i", "s := s + full_[i]"} {
+	for _, body := range []string{"a := a || i", "a := a || abs(i)", "a := array_append(a, i)", "a := array_cat(a, ARRAY[i])", "a[i] := i", "s := s + full_[i]"} {
 		allocated := func(turns int) uint64 {
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)

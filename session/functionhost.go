@@ -147,10 +147,10 @@ func (h *functionHost) Env() *types.Env {
 	return h.client.ValueEnv(cat)
 }
 
-// DeclaresOperator implements plpgsql.Host.
-func (h *functionHost) DeclaresOperator(name string) bool {
+// Overloads implements plpgsql.Host.
+func (h *functionHost) Overloads(name string) bool {
 	cat, err := h.client.Catalog(h.ctx)
-	return err != nil || len(cat.EntitiesNamed(catalog.PgOperatorOID, name)) > 0
+	return err != nil || len(cat.EntitiesNamed(catalog.PgOperatorOID, name)) > 0 || cat.HasFunctionNamed(name)
 }
 
 // Stack implements plpgsql.Host.

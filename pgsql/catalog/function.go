@@ -67,6 +67,16 @@ func (c *Catalog) FunctionsNamed(schema uint32, name string) []*Function {
 	return c.functionNames.get(objectName{schema, name})
 }
 
+// HasFunctionNamed tells whether any schema declares one.
+func (c *Catalog) HasFunctionNamed(name string) bool {
+	for schema := range c.schemas {
+		if len(c.FunctionsNamed(schema, name)) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // Functions returns the functions that schemas declare, in the order of OIDs.
 func (c *Catalog) Functions() []*Function {
 	var all []*Function

@@ -14,7 +14,7 @@ import (
 // Arrays in variables
 //
 // To find or change an element of a stored array takes time in proportion to the array. So a variable keeps its array unpacked
-// while only a[i], a[i] := x and a := a || x touch it. All else reads it by value.packed.
+// while only a[i], a[i] := x, a := a || x and its spellings as a call touch it. All else reads it by value.packed.
 
 // unpackAfter is how many of these touches in a row are worth unpacking an array and packing it again.
 const unpackAfter = 8
@@ -133,7 +133,8 @@ func (v *visible) arrayVariable(e ast.Expr) (number int, found *ast.Variable) {
 // appending is an expression a || x, where a is a variable.
 type appending struct {
 	variable int
-	param    int // This parameter of the statement is a.
+	param    int    // This parameter of the statement is a.
+	by       string // This is the name of the operator, or of a function that does the same.
 }
 
 // appending returns nil unless a query is such an expression, and x can be computed without a being packed.
@@ -141,11 +142,8 @@ func (v *visible) appending(e *expression) *appending {
 	if !isPlain(e.raw.Stmt) {
 		return nil
 	}
-	join, ok := e.raw.Stmt.(*ast.SelectStmt).Targets[0].Value.(*ast.BinaryExpr)
-	if !ok || !join.Op.Is("||") {
-		return nil
-	}
-	number, found := v.arrayVariable(join.Left)
+	array, by := appendedTo(e.raw.Stmt.(*ast.SelectStmt).Targets[0].Value)
+	number, found := v.arrayVariable(array)
 	if found == nil {
 		return nil
 	}
@@ -153,7 +151,22 @@ func (v *visible) appending(e *expression) *appending {
 	if slices.ContainsFunc(e.mentioned[slices.IndexFunc(e.mentioned, isArray)+1:], isArray) {
 		return nil
 	}
-	return &appending{variable: number, param: found.Param}
+	return &appending{variable: number, param: found.Param, by: by}
+}
+
+// appendedTo returns the first operand of ||, array_append or array_cat, or nil for another expression.
+func appendedTo(e ast.Expr) (array ast.Expr, by string) {
+	switch e := e.(type) {
+	case *ast.BinaryExpr:
+		if e.Op.Is("||") {
+			return e.Left, "||"
+		}
+	case *ast.FuncCall:
+		if name := e.Name[len(e.Name)-1]; (name == "array_append" || name == "array_cat") && len(e.Args) == 2 {
+			return e.Args[0], name
+		}
+	}
+	return nil, ""
 }
 
 var emptyArray = new(types.Array).Value()
@@ -161,7 +174,7 @@ var emptyArray = new(types.Array).Value()
 // appendTo runs an assignment if it is a := a || x and the array is unpacked.
 func (c *call) appendTo(ctx context.Context, s *assign, p *prepared) (done bool, err error) {
 	to, declared := &c.values[s.to.variable], c.variables[s.to.variable]
-	if c.host.DeclaresOperator("||") {
+	if c.host.Overloads(p.appending.by) {
 		to.touches = 0
 		return false, nil
 	}

@@ -32,8 +32,8 @@ type Host interface {
 	Stack() *Stack
 	// Env is the environment in which values are read and written.
 	Env() *types.Env
-	// DeclaresOperator tells whether any schema may have an operator of a name.
-	DeclaresOperator(name string) bool
+	// Overloads tells whether any schema may have an operator or a function of a name.
+	Overloads(name string) bool
 	// Room is how many bytes of a set's rows the function keeps. When they are more it hands them to Take.
 	Room() int64
 	// Take is given rows of a set before the function ends. Call returns the rest.

@@ -144,7 +144,7 @@ func (h *host) Within(_ context.Context, f func() error) error {
 func (h *host) Catalog() (*catalog.Catalog, error) { return h.catalog, nil }
 func (h *host) Stack() *plpgsql.Stack              { return &h.stack }
 func (h *host) Env() *types.Env                    { return &h.env.Types }
-func (*host) DeclaresOperator(string) bool         { return false }
+func (*host) Overloads(string) bool                { return false }
 
 // A pure function has no statement that needs the other methods.
 
