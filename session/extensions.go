@@ -220,9 +220,6 @@ func (in *installer) update(s *ast.AlterExtensionStmt) error {
 // take runs scripts, each after the extensions that it requires and after the extension has got its version.
 func (in *installer) take(p *scripts.Package, steps []scripts.Step, schema string, w wish) error {
 	for _, step := range steps {
-		if step.LoadsCode {
-			return extension.LoadsCode(p.Name)
-		}
 		places := scripts.Places{Owner: in.client.User(), Schema: schema}
 		for _, other := range step.Requires {
 			home, err := in.require(p.Name, other, w)

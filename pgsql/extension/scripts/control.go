@@ -26,9 +26,9 @@ type Control struct {
 	DefaultSchema  string // is where it goes unless the statement names a schema. PostgreSQL has no such parameter
 	Requires       []string
 	Relocatable    bool
-	LoadsCode      bool // it names a library
 
 	directory string
+	library   bool // it has module_pathname
 }
 
 // read returns the text of a file.
@@ -97,7 +97,7 @@ func (c *Control) set(file, name, value string) error {
 	case "directory": // PostgreSQL goes from the parent of its directory "extension".
 		c.directory = strings.TrimPrefix(strings.TrimPrefix(value+"/", "extension/"), "/")
 	case "module_pathname":
-		c.LoadsCode = true
+		c.library = true
 	case "requires":
 		c.Requires = strings.FieldsFunc(value, func(r rune) bool { return strings.ContainsRune(", \t\"", r) })
 	case "relocatable":

@@ -18,6 +18,8 @@ import (
 type Package struct {
 	Name string
 	Control
+	// LoadsCode tells that it cannot be installed without a library.
+	LoadsCode bool
 
 	dir         fs.FS
 	installable map[string]bool     // has all versions, and tells which have a script of their own
@@ -68,8 +70,6 @@ func Open(dir fs.FS, name string) (*Package, error) {
 		return nil, nil
 	} else if err != nil {
 		return nil, fileError(err)
-	} else if p.LoadsCode {
-		return p, nil
 	}
 	entries, err := fs.ReadDir(dir, path.Clean(p.directory))
 	for _, e := range entries {
@@ -87,7 +87,25 @@ func Open(dir fs.FS, name string) (*Package, error) {
 			}
 		}
 	}
+	if p.LoadsCode = p.library && p.namesLibrary(); p.LoadsCode {
+		return p, nil
+	}
 	return p, fileError(err)
+}
+
+var ofLibrary = regexp.MustCompile(`MODULE_PATHNAME|\$libdir`)
+
+// namesLibrary tells whether each script that installs the extension does. A control file often keeps module_pathname after the last function in C has gone.
+func (p *Package) namesLibrary() bool {
+	for version, installs := range p.installable {
+		if !installs {
+			continue
+		}
+		if text, err := read(p.dir, path.Join(p.directory, p.Name+"--"+version+".sql")); err == nil && !ofLibrary.MatchString(text) {
+			return false
+		}
+	}
+	return true
 }
 
 // Versions returns all that some script names, in the order of their texts.
