@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 )
@@ -23,8 +24,18 @@ func (f *functions) SessionUser() string {
 
 func (f *functions) BackendPID() int64 { return int64(f.start.PID) }
 
-func (f *functions) SearchPath() []string { return f.client.SearchPath() }
-func (f *functions) NamedPath() []string  { return f.client.NamedPath() }
+func (f *functions) SearchPath() []string { return f.usable(f.client.SearchPath()) }
+func (f *functions) NamedPath() []string  { return f.usable(f.client.NamedPath()) }
+
+// usable leaves out the schemas on which the current user has no USAGE, as the lookup of names does.
+func (f *functions) usable(path []string) []string {
+	cat := f.client.FunctionsCatalog()
+	text, _ := f.Setting(settings.CurrentOID)
+	if role, _ := strconv.ParseUint(text, 10, 32); role != 0 && cat != nil {
+		return cat.Usable(uint32(role), path)
+	}
+	return path
+}
 
 func (f *functions) Setting(name string) (string, bool) {
 	v, err := (*Session)(f).setting(name)

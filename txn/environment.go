@@ -112,6 +112,9 @@ func (c *Client) catalogFunctions(cat *catalog.Catalog) *catalog.Functions {
 	return &f.facts
 }
 
+// FunctionsCatalog returns the catalog that functions were last told of, or nil.
+func (c *Client) FunctionsCatalog() *catalog.Catalog { return c.functions.cat }
+
 // ValueEnv is the environment in which values are read and written: the
 // session's settings, and the names of cat for regclass and its kind.
 func (c *Client) ValueEnv(cat *catalog.Catalog) *types.Env {

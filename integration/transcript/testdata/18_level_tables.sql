@@ -45,6 +45,7 @@ DROP TABLE p;
 CREATE TABLE bad (a int UNIQUE NOT ENFORCED);
 -- Temporal keys
 CREATE TABLE rooms (id int4range, during daterange, name text, CONSTRAINT rooms_pk PRIMARY KEY (id, during WITHOUT OVERLAPS));
+SELECT name FROM rooms GROUP BY id, during;
 INSERT INTO rooms VALUES ('[1,1]', '[2020-01-01,2021-01-01)', 'a'), ('[1,1]', '[2021-01-01,2022-01-01)', 'b'), ('[2,2]', '[2020-01-01,)', 'c');
 INSERT INTO rooms VALUES ('[1,1]', '[2021-06-01,2023-01-01)');
 INSERT INTO rooms VALUES ('[1,1]', 'empty');

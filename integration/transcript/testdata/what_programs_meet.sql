@@ -1,0 +1,27 @@
+-- Single statements at which programs and drivers have stopped.
+CREATE SCHEMA what_programs_meet;
+SET search_path = what_programs_meet;
+SELECT ARRAY['{NULL}', ARRAY['oak']]::text[], ARRAY[ARRAY[1], '{2}']::int[], ARRAY[NULL, ARRAY[]::int[]]::int[];
+SELECT ARRAY[1, ARRAY[2]]::int[];
+SET timezone = '+100';
+SELECT timestamptz '2020-01-01 00:00+00', to_json(timestamptz '2020-01-01 00:00+00');
+RESET timezone;
+CREATE TABLE note (n int, body json, at point);
+INSERT INTO note VALUES (1, '{}', '(1,1)');
+CREATE FUNCTION tell() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE NOTICE '% % %', NEW IS DISTINCT FROM OLD, NEW = OLD, ROW(NEW.*) IS NULL; RETURN NEW; END $$;
+CREATE TRIGGER tell BEFORE UPDATE ON note FOR EACH ROW EXECUTE FUNCTION tell();
+UPDATE note SET n = 2;
+SELECT ROW(1, body) IS DISTINCT FROM ROW(2, body) FROM note;
+CREATE ROLE what_programs_meet;
+SET search_path = what_programs_meet, public;
+SET ROLE what_programs_meet;
+SELECT current_schema(), current_schemas(false), current_schemas(true);
+RESET ROLE;
+GRANT ALL ON SCHEMA what_programs_meet TO what_programs_meet;
+SET ROLE what_programs_meet;
+SELECT current_schema();
+CREATE FUNCTION fast() RETURNS int LANGUAGE c AS 'fast';
+RESET ROLE;
+SET client_min_messages = warning;
+DROP SCHEMA what_programs_meet CASCADE;
+DROP ROLE what_programs_meet;
