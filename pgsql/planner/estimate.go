@@ -229,7 +229,7 @@ func (p *planner) share(x *expr.Expr, own expr.Slots) float64 {
 		}
 		return max(1-p.share(x.Args[0], own), shareMin)
 	case expr.RowCompare:
-		return p.share(x.Args[0], own)
+		return p.remembered(shareKey{qual: x}, func() float64 { return p.rowShare(x.Args, own) })
 	case expr.Compare, expr.In, expr.InArray, expr.IsNull, expr.Column:
 		if r, ok := restrictionOf(x, own); ok {
 			return p.remembered(shareKey{qual: x, other: r.operand}, func() float64 { return p.restrictionShare(r) })
@@ -250,6 +250,17 @@ func (p *planner) share(x *expr.Expr, own expr.Slots) float64 {
 		return 5 * matchShare
 	}
 	return unknownShare
+}
+
+// rowShare is for a comparison of rows. The later fields decide where the first ones are equal, which may be so for most rows.
+func (p *planner) rowShare(fields []*expr.Expr, own expr.Slots) float64 {
+	differs, ok := comparisonOf(fields[0], own)
+	if !ok || len(fields) == 1 {
+		return p.share(fields[0], own)
+	}
+	equal := differs
+	differs.op, equal.op = differs.op&^expr.Equal, expr.Equal
+	return p.restrictionShare(differs) + p.restrictionShare(equal)*p.rowShare(fields[1:], own)
 }
 
 // negatedMatch tells whether a call is of an operator such as NOT LIKE, !~ or <>, which most rows meet. PostgreSQL's names for the
