@@ -29,7 +29,7 @@ var exempt = map[string]string{
 	"sqlfsm/store.go": "configuration", "sqlfsm/readers/turns.go": "turns of connections that do not apply",
 	"sqlfsm/reclaim.go": "pauses between steps that change no rows", "raftlog/durable/large.go": "pauses while files are shortened or removed",
 	"pgsql/exec/counters.go": "times for EXPLAIN ANALYZE", "sqlfsm/readers/workers.go": "how many workers a query has",
-	"raftlog/atrest/key.go": "keys and nonces, which change no plain byte",
+	"raftlog/atrest/key.go": "keys and nonces, which change no plain byte", "memory/watch.go": "it cancels only clients, and apply has no account",
 }
 
 var banned = map[string][]string{

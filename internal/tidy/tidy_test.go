@@ -18,7 +18,7 @@ import (
 
 // order lists the packages of the product from the bottom up: each imports only those before it.
 var order = strings.Fields(`
-	pgwire/pgerr pgsql/level pgsql/syscat pgsql/effect pgsql/parse/quote
+	pgwire/pgerr memory pgsql/level pgsql/syscat pgsql/effect pgsql/parse/quote
 	pgsql/auth/acl pgsql/auth/hba pgsql/auth/password
 	pgsql/types/elementary pgsql/types/geometry pgsql/types/charset pgsql/collate pgsql/types pgsql/rowedit pgsql/exec/storage
 
