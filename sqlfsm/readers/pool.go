@@ -36,18 +36,19 @@ type connection struct {
 	turn     *turn
 	cache    *growing
 	favoured bool   // it has a large cache (roomy.go)
+	among    *quota // of its cache, or nil for a lean one
 	calm     uint64 // in which it was used last (kept.go)
 }
 
 // Pool hands out read connections. Its methods may be called from any goroutine.
 type Pool struct {
-	config   Config
-	turns    *turns
-	hired    atomic.Uint64 // how many leases were for workers
-	slots    chan struct{} // one for each lease of a read connection
-	opening  chan struct{} // holds a token while a read connection is being opened
-	calm     calm
-	favoured quota // of its readers
+	config          Config
+	turns           *turns
+	hired           atomic.Uint64 // how many leases were for workers
+	slots           chan struct{} // one for each lease of a read connection
+	opening         chan struct{} // holds a token while a read connection is being opened
+	calm            calm
+	favoured, usual quota // of its readers
 
 	mu         sync.Mutex // guards what follows
 	idle       idleStack[*connection]

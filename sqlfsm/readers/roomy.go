@@ -16,6 +16,10 @@ const (
 	favouredFactor = 4 // times Config.CacheKiB
 	favouredMax    = 4 // in a database
 
+	// The connections beyond so many more have a lean cache, so that hundreds of open queries leave the node its memory.
+	usualMax = 24
+	leanKiB  = 256
+
 	roomyKiB   = 64 << 10
 	roomyMax   = 3
 	roomyTurns = 5 // after which a query is long
@@ -29,34 +33,37 @@ func (q *quota) take(most int32) bool {
 	return n < most && q.taken.CompareAndSwap(n, n+1)
 }
 
-func (q *quota) giveBack() { q.taken.Add(-1) }
+// giveBack takes nil.
+func (q *quota) giveBack() {
+	if q != nil {
+		q.taken.Add(-1)
+	}
+}
 
 // roomy is over all databases.
 var roomy quota
 
 func (p *Pool) openReader() (*connection, error) {
-	favoured := p.favoured.take(favouredMax)
-	config := sqlite.Config{ReadOnly: true, CacheKiB: p.config.CacheKiB, KeepsCache: favoured}
-	if favoured {
-		config.CacheKiB *= favouredFactor
+	var among *quota
+	config := sqlite.Config{ReadOnly: true, CacheKiB: leanKiB}
+	if p.favoured.take(favouredMax) {
+		among, config.CacheKiB, config.KeepsCache = &p.favoured, favouredFactor*p.config.CacheKiB, true
+	} else if p.usual.take(usualMax) {
+		among, config.CacheKiB = &p.usual, p.config.CacheKiB
 	}
 	conn, env, err := p.config.Open(config)
 	if err != nil {
-		if favoured {
-			p.favoured.giveBack()
-		}
+		among.giveBack()
 		return nil, err
 	}
-	own := &connection{conn: conn, env: env, turn: p.turns.newTurn()}
-	own.favoured, own.cache = favoured, &growing{pool: p, turn: own.turn, conn: own.conn, usualKiB: config.CacheKiB}
+	own := &connection{conn: conn, env: env, turn: p.turns.newTurn(), among: among}
+	own.favoured, own.cache = config.KeepsCache, &growing{pool: p, turn: own.turn, conn: own.conn, usualKiB: config.CacheKiB}
 	own.conn.SetPacer(own.cache)
 	return own, nil
 }
 
 func (p *Pool) closeReader(own *connection) {
-	if own.favoured {
-		p.favoured.giveBack()
-	}
+	own.among.giveBack()
 	own.cache.shrink()
 	p.config.Close(own.conn)
 }
