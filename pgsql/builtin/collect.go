@@ -2,7 +2,6 @@ package builtin
 
 import (
 	"encoding/binary"
-	"math"
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -170,29 +169,6 @@ func (s *mode) Step(e *Env, a []types.Value) error {
 
 func (s *mode) Result(*Env) (types.Value, error) { return s.best, nil }
 
-type percentile struct {
-	direct           types.Value
-	values           []types.Value
-	continuous, many bool
-	spans            bool // of intervals
-	size             int  // of the values
-}
-
-// valueOverhead is about what a value takes in memory besides its bytes.
-const valueOverhead = 40
-
-func (s *percentile) Step(e *Env, a []types.Value) error {
-	if s.direct.IsNull() {
-		s.direct = a[0].Clone()
-	}
-	if a[1].IsNull() {
-		return nil
-	}
-	s.values = append(s.values, a[1].Clone())
-	s.size += valueOverhead + len(a[1].Bytes)
-	return keptRows(s.size)
-}
-
 // keptBytesMax bounds the rows that an aggregate keeps in memory.
 const keptBytesMax = 4 * types.ValueBytesMax
 
@@ -201,64 +177,4 @@ func keptRows(size int) error {
 		return nil
 	}
 	return pgerr.New(pgerr.OutOfMemory, "out of memory").WithDetail("An aggregate function keeps more than %d MB of rows.", keptBytesMax>>20)
-}
-
-func (s *percentile) Result(*Env) (types.Value, error) {
-	if s.direct.IsNull() || len(s.values) == 0 {
-		return types.Value{}, nil
-	}
-	if !s.many {
-		return s.at(s.direct)
-	}
-	fractions, err := types.DecodeArray(s.direct.Bytes)
-	if err != nil {
-		return types.Value{}, err
-	}
-	for i, f := range fractions.Elems {
-		if fractions.Elems[i], err = s.at(f); err != nil {
-			return types.Value{}, err
-		}
-	}
-	return fractions.Value(), nil
-}
-
-func (s *percentile) at(fraction types.Value) (types.Value, error) {
-	if fraction.IsNull() {
-		return types.Value{}, nil
-	}
-	p := fraction.Float8()
-	if !(p >= 0 && p <= 1) {
-		return types.Value{}, pgerr.New(pgerr.NumericValueOutOfRange, "percentile value %s is not between 0 and 1",
-			types.AppendFloat(nil, p, 64, 0))
-	}
-	n := float64(len(s.values))
-	if !s.continuous {
-		return s.values[max(int(math.Ceil(p*n))-1, 0)], nil
-	}
-	place := float64(p * (n - 1))
-	first, second := int(math.Floor(place)), int(math.Ceil(place))
-	if s.spans {
-		return s.span(first, second, place-float64(first))
-	}
-	low, high := s.values[first].Float8(), s.values[second].Float8()
-	if first == second {
-		return types.Float8Value(low), nil
-	}
-	return types.Float8Value(low + float64((place-float64(first))*(high-low))), nil
-}
-
-// span interpolates between two intervals.
-func (s *percentile) span(first, second int, part float64) (types.Value, error) {
-	low := types.IntervalOf(s.values[first])
-	if first == second {
-		return s.values[first], nil
-	}
-	step, err := types.IntervalOf(s.values[second]).Sub(low)
-	if err == nil {
-		step, err = step.Mul(part)
-	}
-	if err != nil {
-		return types.Value{}, err
-	}
-	return interval(low.Add(step))
 }
