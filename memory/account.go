@@ -59,14 +59,14 @@ func (a *Account) Use() (held, made int64) {
 
 // Rest tells that a statement has ended.
 func (a *Account) Rest() {
-	if a != nil && a.made.Load() != 0 {
+	if a.Exempt(false); a != nil && a.made.Load() != 0 {
 		a.made.Store(0)
 		a.coming.Store(0)
 		a.canceled.Store(false)
 	}
 }
 
-// Exempt says whether the client is in the middle of something that must not fail. Its holds still spill.
+// Exempt says whether the client is in the middle of something that must not fail. Rest ends that, too. Its holds still spill.
 func (a *Account) Exempt(on bool) {
 	if a != nil {
 		a.exempt.Store(on)

@@ -13,6 +13,7 @@ import (
 	"polyreme/archive/store"
 	"polyreme/cluster"
 	"polyreme/cluster/trust"
+	"polyreme/memory"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/level"
 	"polyreme/pgsql/settings"
@@ -57,6 +58,8 @@ type Config struct {
 	S3Role *store.Role
 	// DiskReserve is how many bytes of the disk are kept from writes that add data; 0 is the default.
 	DiskReserve int64
+	// Memory is the budget of the process, or nil for none.
+	Memory *memory.Budget
 	// Disk, if set, measures the disk in the place of the system: simulations fill it.
 	Disk func() diskspace.Disk
 	Security

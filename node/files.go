@@ -17,8 +17,10 @@ const (
 	// database and the log, the ports, six connections with each of two other nodes, health
 	// checks and the administrator, and strangers.
 	filesOwn = 22 + 2*6 + 4 + strangersMax
-	// filesPerClient are its connection, and two files each for a query and a transaction.
-	filesPerClient = 5
+	// filesPerClient are its connection, two files for a query, and filesSpilled.
+	filesPerClient = 3 + filesSpilled
+	// filesSpilled is how many temporary files there are for each client. Any client may take them.
+	filesSpilled = 2
 	// filesToCome are what the log, the other nodes and the administrator may take beyond what they have.
 	filesToCome = 16
 )
@@ -36,6 +38,7 @@ func (n *Node) planFiles() error {
 		return fmt.Errorf("a node needs %d open files at least, and may have %d: raise the limit (ulimit -n)",
 			filesOwn+filesPerClient, limit.Cur)
 	}
+	n.config.Memory.LimitFiles(n.clients*filesSpilled + (n.files-filesOwn-n.clients*filesPerClient)/2) // The other half is for databases.
 	if n.clients < clientsMax {
 		n.log.Warn("few clients can connect: the limit of open files is low", "clients", n.clients, "files", limit.Cur)
 	}

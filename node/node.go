@@ -427,7 +427,7 @@ func (n *Node) genesis() *raftlog.Entry {
 
 // openServers makes what serves clients.
 func (n *Node) openServers() error {
-	config := pgwire.Config{Admit: refuseClient, Fault: n.fault, Logger: n.log, ConnectionsMax: n.clients, StrangersMax: strangersMax}
+	config := pgwire.Config{Admit: refuseClient, Fault: n.fault, Logger: n.log, ConnectionsMax: n.clients, StrangersMax: strangersMax, Memory: n.config.Memory}
 	if !n.config.Witness {
 		n.demotable = &demotable{Node: n.cluster, node: n}
 		n.cluster.Handle(quietMethod, n.demotable.answerQuiet)

@@ -32,7 +32,7 @@ func (s *standby) serve() {
 		Gate: s.gate, Release: Version, Replayed: func() time.Time { return s.status.Load().Reached.Time },
 		Dial: func(context.Context, string) (net.Conn, error) { return nil, errStandby },
 	})
-	config := pgwire.Config{Sessions: s.sessions, Admit: s.sessions.Admit, Fault: s.store.Fault, Logger: s.log, ConnectionsMax: s.clients, StrangersMax: strangersMax}
+	config := pgwire.Config{Sessions: s.sessions, Admit: s.sessions.Admit, Fault: s.store.Fault, Logger: s.log, ConnectionsMax: s.clients, StrangersMax: strangersMax, Memory: s.config.Memory}
 	if s.keeper != nil {
 		config.TLS = s.clientTLS
 	}

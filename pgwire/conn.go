@@ -88,6 +88,7 @@ func (c *conn) serve(start Startup) {
 		c.server.refuse(c.net, err)
 		return
 	}
+	defer c.reply.Memory.Close()
 	defer c.session.Close()
 	for {
 		kind, body, err := c.frames.next(c.server.config.MessageBytesMax)
@@ -106,11 +107,14 @@ func (c *conn) serve(start Startup) {
 // open makes the session and completes startup.
 func (c *conn) open(s Startup) error {
 	s.PID, s.Wake, s.Terminate, s.Cancel = c.pid, c.wake, c.terminate, func() { c.cancelStatement(ErrCanceledByUser) }
+	s.Memory = c.server.config.Memory.Open(c.cancelStatement)
+	c.reply.Memory, c.frames.memory = s.Memory, s.Memory
 	c.reply.out = append(c.reply.out, 'R', 0, 0, 0, 8, 0, 0, 0, 0) // AuthenticationOk
 	ctx, done := context.WithTimeout(c.ctx, c.server.config.StartupTimeout)
 	defer done()
 	session, err := c.server.config.Sessions.NewSession(ctx, s, &c.reply)
 	if err != nil {
+		s.Memory.Close()
 		return err
 	}
 	c.session = session
@@ -245,8 +249,7 @@ func (c *conn) readFailed(err error) error {
 }
 
 func (c *conn) tooLarge(large *errTooLarge) error {
-	e := pgerr.New(pgerr.ProgramLimitExceeded, "%s", large.Error()).
-		WithHint("Send less at once: several statements, parameters or COPY instead of one long statement.")
+	e := large.why
 	switch large.kind {
 	case 'Q', 'F':
 		c.session.Fail()
@@ -397,7 +400,7 @@ func badMessage(err error) *pgerr.Error {
 func (c *conn) statementContext() context.Context {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.ctx.Err() != nil && context.Cause(c.ctx) == ErrCanceledByUser {
+	if c.ctx.Err() != nil && (context.Cause(c.ctx) == ErrCanceledByUser || pgerr.Code(context.Cause(c.ctx)) == pgerr.OutOfMemory) {
 		c.ctx, c.cancel = context.WithCancelCause(c.server.ctx)
 		if e := c.terminated.Load(); e != nil {
 			c.cancel(e)

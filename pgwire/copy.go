@@ -91,7 +91,7 @@ func (in *CopyIn) readFailed(err error) error {
 		return e
 	}
 	if large, ok := err.(*errTooLarge); ok {
-		return &pgerr.Error{Severity: "FATAL", Code: pgerr.ProgramLimitExceeded, Message: large.Error()}
+		return &pgerr.Error{Severity: "FATAL", Code: large.why.Code, Message: large.Error()}
 	}
 	return &pgerr.Error{Severity: "FATAL", Code: pgerr.ConnectionFailure, Message: "unexpected EOF on client connection during COPY from stdin"}
 }

@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"slices"
 	"unsafe"
+
+	"polyreme/memory"
+	"polyreme/pgwire/pgerr"
 )
 
 const (
@@ -24,16 +26,27 @@ const (
 // Lasts tells whether parts of a message that take so many bytes stay valid when the next message is read.
 func Lasts(bytes int) bool { return bytes > bodyKeepBytes }
 
-// errTooLarge is returned for a message whose body exceeds the limit. Its
+// errTooLarge is returned for a message whose body exceeds the limit, or finds no memory. Its
 // bytes have been discarded: the stream goes on behind it.
 type errTooLarge struct {
 	kind byte
-	size int
-	max  int
+	why  *pgerr.Error
 }
 
-func (e *errTooLarge) Error() string {
-	return fmt.Sprintf("message of %d bytes exceeds the limit of %d bytes", e.size, e.max)
+func (e *errTooLarge) Error() string { return e.why.Message }
+
+// refusal returns why a body of some size is not read, or nil.
+func (f *frameReader) refusal(size, max int) *pgerr.Error {
+	const copies = 3 // that a statement makes of its text or its parameters
+	if size > max {
+		return pgerr.New(pgerr.ProgramLimitExceeded, "message of %d bytes exceeds the limit of %d bytes", size, max).
+			WithHint("Send less at once: several statements, parameters or COPY instead of one long statement.")
+	} else if size <= bodyKeepBytes {
+		return nil
+	} else if err := f.memory.Admit(copies * int64(size)); err != nil {
+		return pgerr.From(err)
+	}
+	return nil
 }
 
 // errBadLength is returned for a length word that no message can have. The
@@ -46,10 +59,11 @@ var errBadLength = errors.New("invalid message length")
 //	byte  0      1..4             5..
 //	      kind   length (BE)      body, length-4 bytes
 type frameReader struct {
-	src  io.Reader
-	buf  []byte // bytes read ahead are buf[r:w]
-	r, w int
-	body []byte
+	src    io.Reader
+	buf    []byte // bytes read ahead are buf[r:w]
+	r, w   int
+	body   []byte
+	memory *memory.Account
 	// beforeBlock runs before each read from src.
 	beforeBlock func() error
 	// interrupted is asked when a read's deadline has passed, and tells whether
@@ -86,11 +100,11 @@ func (f *frameReader) next(max int) (kind byte, body []byte, err error) {
 	}
 	size := length - 4
 	f.r += 5
-	if size > max {
+	if why := f.refusal(size, max); why != nil {
 		if err := f.discard(size); err != nil {
 			return kind, nil, err
 		}
-		return kind, nil, &errTooLarge{kind: kind, size: size, max: max}
+		return kind, nil, &errTooLarge{kind: kind, why: why}
 	}
 	if size <= len(f.buf) {
 		if err := f.fill(size); err != nil {

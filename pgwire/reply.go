@@ -3,6 +3,7 @@ package pgwire
 import (
 	"encoding/binary"
 
+	"polyreme/memory"
 	"polyreme/pgsql/types"
 	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire/pgerr"
@@ -22,6 +23,8 @@ const (
 // Reply is the ordered stream of answers to one client. It is not safe for
 // concurrent use: it belongs to the goroutine that serves the connection.
 type Reply struct {
+	// Memory is asked before a long row is put together.
+	Memory *memory.Account
 	// Encoding is that of names and messages. Values come converted.
 	Encoding *charset.Encoding
 

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"polyreme/memory"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -52,6 +53,8 @@ type Config struct {
 	StartupTimeout time.Duration
 	// MessageBytesMax bounds a message after startup; larger ones answer 54000.
 	MessageBytesMax int
+	// Memory gives each client an account. It may be nil.
+	Memory *memory.Budget
 }
 
 // Server accepts PostgreSQL connections.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
+	"polyreme/memory"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -75,6 +76,8 @@ type Startup struct {
 	Terminate func(why *pgerr.Error)
 	// Cancel ends the running statement, if there is one, as a CancelRequest does.
 	Cancel func()
+	// Memory is the account of the client, which ends with its connection. It may be nil.
+	Memory *memory.Account
 }
 
 // Sessions makes sessions.

@@ -34,6 +34,7 @@ type backend struct {
 	Texts               map[string]string // columns of pg_stat_get_activity()
 	Numbers             map[string]int64
 	Reads, Hits, Reset  int64               `json:",omitempty"` // of pg_stat_get_backend_io()
+	Held, Made          int64               `json:",omitempty"` // of its memory.Account
 	Building            *txn.BuildProgress  `json:",omitempty"`
 	Copying             *copyProgress       `json:",omitempty"`
 	Tending             *tending            `json:",omitempty"`
@@ -75,6 +76,7 @@ func (s *Session) backend() backend {
 		Numbers: map[string]int64{"backend_start": raftlog.Microseconds(s.began), "xact_start": a.xactStart, "query_start": a.queryStart, "state_change": a.stateChange},
 	}
 	b.Reads, b.Hits, b.Reset = s.counting.pages.reads.Load(), s.counting.pages.hits.Load(), s.counting.pagesReset.Load()
+	b.Held, b.Made = s.start.Memory.Use()
 	b.Numbers["backend_xid"] = int64(uint32(s.client.Xact()))
 	if s.replicates {
 		b.Texts["backend_type"] = "walsender"

@@ -98,6 +98,9 @@ var _ builtin.FunctionCaller = (*functions)(nil)
 
 // CallFunction implements builtin.FunctionCaller.
 func (f *functions) CallFunction(callee builtin.Callee, args []types.Value) (v types.Value, err error) {
+	if err := f.start.Memory.Admit(types.Footprint(args)); err != nil {
+		return v, err
+	}
 	defer f.client.Calling(f.isStable(callee))()
 	err = f.client.Amid(func(ctx context.Context) error {
 		got, err := (*Session)(f).callFunction(ctx, callee, types.CloneRow(args), nil)
@@ -117,6 +120,9 @@ func (f *functions) isStable(callee builtin.Callee) bool {
 
 // CallSet implements builtin.FunctionCaller.
 func (f *functions) CallSet(callee builtin.Callee, defined []byte, args []types.Value) (builtin.KeptRows, error) {
+	if err := f.start.Memory.Admit(types.Footprint(args)); err != nil {
+		return nil, err
+	}
 	set := &rowQueue{space: f.client.Space(), room: (*Session)(f).resultBytes()}
 	defer f.client.Calling(f.isStable(callee))()
 	err := f.client.Amid(func(ctx context.Context) error {

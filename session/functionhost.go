@@ -54,7 +54,7 @@ func onlyComputes(p *plans.Plan) bool {
 func (h *functionHost) Options() parse.Options {
 	return parse.Options{
 		BackslashEscapes: !h.client.Settings().ConformingStrings,
-		Interrupted:      func() error { return context.Cause(h.ctx) },
+		Interrupted:      h.client.Planning(h.ctx),
 	}
 }
 
@@ -173,7 +173,8 @@ func (s *Session) resultBytes() int64 { return s.client.Threshold(s.rowsAheadByt
 
 // rowsAheadBytes bounds the rows that a loop computes before its body asks for them.
 func (s *Session) rowsAheadBytes() int64 {
-	return min(s.client.Settings().WorkBytes, s.client.Settings().WorkspaceBytes/2)
+	const most = 16 << 20 // The budget of memory hears of the rows once they are handed on.
+	return min(s.client.Settings().WorkBytes, s.client.Settings().WorkspaceBytes/2, most)
 }
 
 // Take implements plpgsql.Host.
@@ -285,9 +286,9 @@ func (h *functionHost) collect(ctx context.Context, p *portal, result *plpgsql.R
 			return h.collectRest(p, result)
 		}
 		row := p.ownRow()
-		if size += types.Footprint(row); size > h.client.Settings().WorkspaceBytes {
-			return pgerr.New(pgerr.OutOfMemory, "the result of a query in a function takes more than %d kB", h.client.Settings().WorkspaceBytes>>10).
-				WithHint("Raise polyreme.workspace_mem.")
+		size += types.Footprint(row)
+		if err := h.Session.start.Memory.Admit(types.Footprint(row)); err != nil {
+			return err
 		}
 		result.Rows = append(result.Rows, row)
 	}

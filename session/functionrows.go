@@ -22,6 +22,7 @@ var lists = map[string]func(f *functions, args []types.Value) []builtin.Row{
 	"pg_lock_status":            (*functions).listLocks,
 	"pg_prepared_statement":     (*functions).listPrepared,
 	"pg_prepared_xact":          (*functions).listTransactions,
+	"polyreme_memory":           (*functions).listMemory,
 	"pg_stat_get_activity":      (*functions).listActivity,
 	"pg_stat_get_io":            (*functions).listIO,
 	"pg_stat_get_backend_io":    (*functions).listBackendIO,

@@ -159,7 +159,7 @@ func (m *Manager) openSession(ctx context.Context, start pgwire.Startup, r *pgwi
 		replicates: login.Replicates(start), defaults: state, reported: state, calls: calls{system: map[string]*plpgsql.Statement{}},
 		statements: map[string]*prepared{}, portals: map[string]*portal{}, cursors: map[string]*cursor{},
 	}
-	s.client = txn.NewClient(db.Node, (*host)(s), start.PID, state, s.listener)
+	s.client = txn.NewClient(db.Node, (*host)(s), start.PID, state, s.listener, start.Memory)
 	s.unwatch = context.AfterFunc(db.Open, func() { (*host)(s).Terminate(errDatabaseGone) })
 	s.client.Usage().Counts[cumulative.Sessions]++
 	s.client.Usage().Paused = s.uncounted

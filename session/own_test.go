@@ -21,7 +21,7 @@ func TestOwn(t *testing.T) {
 				"SELECT string_agg(column_name, ' ' ORDER BY ordinal_position) FROM information_schema.columns WHERE table_name = 'polyreme_nodes'",
 				"id name role voter address peer_address http_address release applied_index lag error",
 			},
-			{"SELECT proname FROM pg_proc WHERE proname LIKE 'polyreme%' ORDER BY 1", "polyreme_nodes\npolyreme_replication\npolyreme_result_types\npolyreme_subscriptions\npolyreme_version"},
+			{"SELECT proname FROM pg_proc WHERE proname LIKE 'polyreme%' ORDER BY 1", "polyreme_memory\npolyreme_nodes\npolyreme_replication\npolyreme_result_types\npolyreme_subscriptions\npolyreme_version"},
 		} {
 			if got := n.Query(c.sql); got != c.want {
 				t.Errorf("%s: got\n%s\nwant\n%s", c.sql, got, c.want)

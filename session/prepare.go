@@ -83,6 +83,9 @@ func (s *Session) parse(ctx context.Context, name, sql string, params []uint32) 
 			return err
 		}
 	}
+	if err := s.keepNamed(name, len(sql)); err != nil {
+		return err
+	}
 	s.statements[name] = &prepared{sql: sql, params: withDomains(params, p), plan: p, made: s.client.Clock()}
 	return nil
 }
@@ -156,7 +159,7 @@ const longText = 64 << 10
 func (s *Session) parseText(ctx context.Context, sql string) (parse.Script, error) {
 	options := parse.Options{BackslashEscapes: !s.client.Settings().ConformingStrings}
 	if len(sql) > longText {
-		options.Interrupted = func() error { return context.Cause(ctx) }
+		options.Interrupted = s.client.Planning(ctx)
 	}
 	return options.ParseScript(sql)
 }

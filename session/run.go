@@ -161,8 +161,13 @@ func (s *Session) answer(p *portal, result *raftlog.StatementResult, r *pgwire.R
 func (p *portal) sendRow(rows txn.Rows, encoders []types.Encoder, env *types.Env, r *pgwire.Reply) (err error) {
 	dst := r.StartRow(len(encoders))
 	for i, encode := range encoders {
-		at := len(dst)
-		if dst = pgwire.AppendValue(dst, encode, rows.Column(i), env); r.Encoding != nil {
+		at, v := len(dst), rows.Column(i)
+		if size := at + 2*len(v.Bytes); size > cap(dst) { // The text of a bytea is twice as long.
+			if err := r.Memory.Admit(int64(size)); err != nil {
+				return err
+			}
+		}
+		if dst = pgwire.AppendValue(dst, encode, v, env); r.Encoding != nil {
 			if dst, err = encodeLast(r.Encoding, p.Plan.Result[i].Type, pgwire.FormatOf(p.formats, i), dst, at); err != nil {
 				return err
 			}

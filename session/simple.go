@@ -84,6 +84,7 @@ func (s *Session) queryAll(ctx context.Context, sql string, r *pgwire.Reply) err
 		return s.runSimple(ctx, p, nil, true, r)
 	}
 	for i, raw := range script.All() {
+		s.start.Memory.Rest()
 		cat, err := s.client.Catalog(ctx)
 		if err != nil {
 			return err

@@ -47,6 +47,9 @@ func (s *Session) prepareSQL(ctx context.Context, p *portal, t *ast.PrepareStmt,
 	if err := s.client.Reserve(ctx, planned); err != nil {
 		return err
 	}
+	if err := s.keepNamed(t.Name, p.Plan.Raw.End-p.Plan.Raw.Start); err != nil {
+		return err
+	}
 	s.statements[t.Name] = &prepared{sql: p.Plan.Text, params: withDomains(declared, planned), plan: planned, fromSQL: true, made: s.client.Clock()}
 	r.CommandComplete("PREPARE")
 	return nil

@@ -131,7 +131,7 @@ func (s *Session) tableFunction(ctx context.Context, f *builtin.Function, define
 	if want == nil {
 		want = []types.RecordField{{Type: f.Result, Typmod: -1}}
 	}
-	rows, err := (&tablefunc.Call{Query: h.texts, Width: len(want), Room: s.client.Settings().WorkspaceBytes}).Run(f.Name, args)
+	rows, err := (&tablefunc.Call{Query: h.texts, Width: len(want), Memory: s.start.Memory}).Run(f.Name, args)
 	for _, row := range rows {
 		for i := 0; i < len(row) && err == nil; i++ {
 			if !row[i].IsNull() {

@@ -25,6 +25,15 @@ func (n *Notification) Bytes() int { return notificationBytes + len(n.Channel) +
 // in memory.
 const notificationsBytesMax = 8 << 20
 
+// CheckNotified refuses the notifications of a transaction if they have more bytes than that.
+func CheckNotified(bytes int) error {
+	if bytes <= notificationsBytesMax {
+		return nil
+	}
+	return pgerr.New(pgerr.ProgramLimitExceeded, "too many notifications in the NOTIFY queue").
+		WithDetail("A transaction may send %d MB of notifications.", notificationsBytesMax>>20)
+}
+
 // notifications collects what the entries of a group send. An entry sends each
 // notification once, where it was first sent.
 type notifications struct {
@@ -46,9 +55,9 @@ func (q *notifications) Notify(channel, payload string) error {
 	if _, twice := q.seen[n]; twice {
 		return nil
 	}
-	if q.bytes += n.Bytes(); q.bytes > notificationsBytesMax {
-		return pgerr.New(pgerr.ProgramLimitExceeded, "too many notifications in the NOTIFY queue").
-			WithDetail("A transaction may send %d MB of notifications.", notificationsBytesMax>>20)
+	q.bytes += n.Bytes()
+	if err := CheckNotified(q.bytes); err != nil {
+		return err
 	}
 	if q.seen == nil {
 		q.seen = make(map[Notification]struct{})

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"polyreme/locks"
+	"polyreme/memory"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/ddl"
@@ -165,6 +166,7 @@ type Client struct {
 	stepping         *resultset.Query // that computes a row now, unless it has been put aside
 	pinned           *resultset.Query // on whose state the queries of a STABLE function run, or nil
 	spill, unlimited spill.Space      // Space and ownSpace
+	memory           *memory.Account
 	building         atomic.Pointer[BuildProgress]
 	shownXact        atomic.Int64 // Transaction.xact, for other goroutines
 	proposing        atomic.Bool
@@ -173,14 +175,14 @@ type Client struct {
 }
 
 // NewClient returns a client that begins with some settings.
-func NewClient(node *Node, host Host, pid uint32, state *settings.State, listener *notify.Listener) *Client {
+func NewClient(node *Node, host Host, pid uint32, state *settings.State, listener *notify.Listener, account *memory.Account) *Client {
 	var seed [32]byte
 	crand.Read(seed[:])
 	c := &Client{
 		node: node, host: host, pid: pid, random: rand.NewChaCha8(seed), listener: listener, settings: state, base: state,
 		locks: node.Locks.NewHolder(pid), lockedAt: map[uint32]lockedTable{}, drawn: sessionValues{values: map[uint32]int64{}},
 	}
-	c.ctids = map[uint32]raftlog.Index{}
+	c.memory, c.ctids = account, map[uint32]raftlog.Index{}
 	c.buffers.NewBuffer, c.weakLocks = c.newBuffer, node.Locks.NewHolder(pid)
 	c.use, c.locals.pins = c.usage.Use, node.Locks.NewHolder(pid)
 	c.advisory = advisorylock.Session{Client: advisoryClient{c}, Holders: node.Advisory, PID: int64(pid)}
@@ -207,12 +209,14 @@ func (c *Client) Close() {
 // Busy tells that a statement of the client begins at a time.
 func (c *Client) Busy(now int64) {
 	c.node.Values.Finish(&c.drawn.statement)
+	c.memory.Rest()
 	c.began = now
 }
 
 // Idle tells that the client has all its answers. Outside of a transaction, the locks and the local settings
 // of its queries end.
 func (c *Client) Idle() {
+	c.memory.Rest()
 	if c.node.Values.Finish(&c.drawn.statement); c.tx == nil {
 		c.unlock(0)
 		c.Use(c.base, c.base)

@@ -90,7 +90,10 @@ func (cm *committer) finishWork(ctx context.Context) (err error) {
 }
 
 // run commits a transaction all of whose statements have run.
-func (cm *committer) run(ctx context.Context) error { return cm.inspected(ctx, cm.logChanges) }
+func (cm *committer) run(ctx context.Context) error {
+	cm.tx.memory.Exempt(true) // That lasts for the rows of RETURNING: a client must not get an error for a write that has committed.
+	return cm.inspected(ctx, cm.logChanges)
+}
 
 // logChanges has the log take the changes.
 func (cm *committer) logChanges(ctx context.Context) error {

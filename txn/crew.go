@@ -54,7 +54,7 @@ func (c *crew) Hire() *exec.Worker {
 		return nil
 	}
 	own := c.leader.Env.SpillSpace()
-	space := &spill.Space{Dir: own.Dir, Encrypted: own.Encrypted, SortBytes: own.SortBytes, HashBytes: own.HashBytes, LimitBytes: own.LimitBytes}
+	space := &spill.Space{Dir: own.Dir, Encrypted: own.Encrypted, SortBytes: own.SortBytes, HashBytes: own.HashBytes, LimitBytes: own.LimitBytes, Account: own.Account}
 	env := reader.Env
 	env.SetTypes(c.leader.Env.Types)
 	env.Format, env.StatementTime, env.Session = c.leader.Env.Format, c.leader.Env.StatementTime, replay.Session(c.settings)

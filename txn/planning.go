@@ -127,7 +127,7 @@ func (c *Client) optionsOf(ctx context.Context, cat *catalog.Catalog, literals *
 	options := plan.Options{
 		Catalog: cat, SearchPath: c.SearchPath(), NamedPath: c.NamedPath(), Env: c.ValueEnv(cat),
 		Literals: &literals.Env, User: c.User(), OIDs: &c.oids, SkipBodies: c.settings.SkipBodies,
-		Interrupted: func() error { return context.Cause(ctx) },
+		Interrupted: c.Planning(ctx),
 	}
 	who := c.settings.Identity()
 	options.Role, options.SessionRole, options.Random = who.Current, who.Session, rand.Text

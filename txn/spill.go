@@ -20,6 +20,7 @@ func (c *Client) Space() *spill.Space {
 	s, m := &c.spill, c.settings.Memory
 	if s.Dir == "" {
 		*s = *c.node.Store.NewSpace()
+		s.Account = c.memory
 	}
 	work := c.Threshold(m.WorkBytes)
 	s.SortBytes, s.HashBytes, s.LimitBytes = work, int64(float64(work)*m.HashFactor), m.TempFileBytes
@@ -30,6 +31,7 @@ func (c *Client) Space() *spill.Space {
 func (c *Client) ownSpace() *spill.Space {
 	if c.unlimited.Dir == "" {
 		c.unlimited = *c.node.Store.NewSpace()
+		c.unlimited.Account = c.memory
 	}
 	c.unlimited.SortBytes = c.rowsBytes()
 	return &c.unlimited

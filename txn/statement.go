@@ -69,9 +69,8 @@ func (n notifier) Notify(channel, payload string) error {
 
 // notify adds a notification. These stay in memory.
 func (t *Transaction) notify(channel, payload string) error {
-	if t.changes.Notify(channel, payload) > t.settings.WorkspaceBytes {
-		return pgerr.New(pgerr.OutOfMemory, "the transaction has more notifications than fit into polyreme.workspace_mem").
-			WithHint("Split it into smaller ones, or raise polyreme.workspace_mem.")
+	if err := t.memory.Admit(2 * int64(len(channel)+len(payload))); err != nil {
+		return err
 	}
-	return nil
+	return t.changes.Notify(channel, payload)
 }

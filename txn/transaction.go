@@ -104,6 +104,7 @@ type Transaction struct {
 func (c *Client) Begin(phase Phase) *Transaction {
 	t := &Transaction{Client: c, phase: phase, moment: c.moment(), initial: c.base, Modes: c.defaultModes()}
 	t.Deferred.Spools, t.hot.tx, t.kept.tx, t.reads.tx, t.commit.tx = c, t, t, t, t
+	c.memory.Exempt(false)
 	t.end = c.transactionEnd()
 	t.hadTemporary = c.temporary.number != 0
 	t.local, t.changes.Session, c.tx = c.locals.state, &c.buffers, t

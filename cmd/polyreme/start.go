@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"flag"
+	"fmt"
 	"io"
 	"log/slog"
 	"os"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"polyreme/cluster"
+	"polyreme/memory"
 	"polyreme/node"
 )
 
@@ -39,6 +41,7 @@ Example, three nodes on one machine:
 
 // starting is what the flags of start say.
 type starting struct {
+	memory int64
 	config node.Config
 	level  slog.LevelVar
 	json   bool
@@ -75,6 +78,12 @@ func (s *starting) flags(out io.Writer) *flag.FlagSet {
 	flags.BoolVar(&config.NonVoter, "non-voter", false, "with --join: serve clients, but take no part in elections")
 	flags.BoolVar(&config.Witness, "witness", false, "with --join: vote and keep the log, but have no database and serve no clients")
 	flags.DurationVar(&config.ReplaceAfter, "replace-after", 0, "with --join: be a spare, a non-voter that takes the place of a voter which has been dead for so long, as 10m")
+	flags.Func("memory", "how much memory the node may use, as 1GB (default: the least of its cgroup's limit, what ulimit -v leaves, and the machine's memory)", func(text string) (err error) {
+		if s.memory, err = parseSize(text); err == nil && s.memory < memoryMin {
+			err = fmt.Errorf("a node needs %dMB at least", memoryMin>>20)
+		}
+		return err
+	})
 	flags.Func("disk-reserve", "free space that is kept from writes which add data, as 500MB or 2GB (default: a tenth of the disk, between 64MB and 1GB)", func(text string) (err error) {
 		config.DiskReserve, err = parseSize(text)
 		return err
@@ -113,7 +122,8 @@ func runStart(ctx context.Context, args []string, out io.Writer) error {
 	// Go counts it as in use. It is never written, so the system gives no memory for it.
 	headroom := make([]byte, heapHeadroom)
 	defer runtime.KeepAlive(headroom)
-	defer tendMemory()()
+	config.Memory = memory.ForProcess(s.memory)
+	defer tendMemory(config.Memory)()
 	options := &slog.HandlerOptions{Level: &s.level}
 	if config.Logger = slog.New(slog.NewTextHandler(os.Stderr, options)); s.json {
 		config.Logger = slog.New(slog.NewJSONHandler(os.Stderr, options))

@@ -8,8 +8,8 @@ const sql = `
     1000 * extract(epoch FROM clock_timestamp() - state_change) AS since,
     1000 * extract(epoch FROM clock_timestamp() - backend_start) AS age, 1000 * extract(epoch FROM clock_timestamp() - xact_start) AS open,
     CASE WHEN client_port = -1 THEN 'socket' ELSE host(client_addr) END AS client,
-    CASE WHEN wait_event_type = 'Lock' THEN array_to_string(pg_blocking_pids(pid), ' ') END AS blockers
-  FROM pg_stat_activity WHERE pid <> pg_backend_pid() ORDER BY state = 'idle', state_change;
+    CASE WHEN wait_event_type = 'Lock' THEN array_to_string(pg_blocking_pids(pid), ' ') END AS blockers, nullif(held_bytes, 0) AS held
+  FROM pg_stat_activity LEFT JOIN polyreme_memory() USING (pid) WHERE pid <> pg_backend_pid() ORDER BY state = 'idle', state_change;
 
   SELECT pid, datname, command, phase, relid::regclass::text AS relation, tuples_done AS done, tuples_total AS total, NULL::int8 AS bytes
   FROM pg_stat_progress_create_index
@@ -37,7 +37,7 @@ export function Sessions() {
     text('PID', 'pid'), text('Role', 'usename'), text('Database', 'datname'), text('Application', 'application_name'),
     { title: 'Node', of: nodeOf }, text('Client', 'client'), number('Age', 'age', duration),
     { ...text('State', 'state'), show: (is, s) => is && html`<${Pill} level=${s.blockers ? 'failure' : levels[is]}>${is === 'active' ? s.wait ?? is : is}<//>` },
-    number('For', 'since', duration), text('Statement', 'query', 'wide code'), actions,
+    number('For', 'since', duration), number('Memory', 'held', bytes), text('Statement', 'query', 'wide code'), actions,
   ];
   const jobs = [
     text('PID', 'pid'), text('Database', 'datname'), text('Command', 'command'), text('Table', 'relation'), text('Phase', 'phase'),

@@ -123,8 +123,8 @@ func TestFailedUpgrade(t *testing.T) {
 			dir = filepath.Join(databases.OthersDir(n.Dir), n.MustQuery("SELECT oid FROM pg_database WHERE datname = 'other'"))
 		}
 		n.Stop()
-		// All functions that the upgrade adds get the same key.
-		tamper(t, dir, "ALTER TABLE pg_proc ADD extra INTEGER DEFAULT 0; UPDATE pg_proc SET extra = oid; CREATE UNIQUE INDEX obstacle ON pg_proc (extra)")
+		// Each function that the upgrade adds gets the key of boolin.
+		tamper(t, dir, "ALTER TABLE pg_proc ADD extra INTEGER DEFAULT 0; UPDATE pg_proc SET extra = oid - 1242; CREATE UNIQUE INDEX obstacle ON pg_proc (extra)")
 		n.Program = current(t)
 		n.Start()
 		waitLogged(t, n, "upgrade.* fails.*older release can still open.*a key of a system catalog is taken")

@@ -18,6 +18,7 @@ import (
 
 	"polyreme/cluster"
 	"polyreme/internal/memnet"
+	"polyreme/memory"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgwire"
 	"polyreme/raftlog"
@@ -152,7 +153,9 @@ func (n *Node) serve() error {
 		Gate:      &login.Gate{Default: login.TrustAll, Secret: n.ID, Providers: provider.Providers{Dial: dialNobody}, Logger: logger(n.Name)}, Nodes: n.cluster.status, Release: "test",
 		Dial: n.cluster.net.Host(n.Name).Dial,
 	})
-	n.server = pgwire.NewServer(pgwire.Config{Sessions: n.Sessions, Admit: n.Sessions.Admit, Logger: logger(n.Name), CancelElsewhere: n.cancelElsewhere})
+	n.server = pgwire.NewServer(pgwire.Config{
+		Sessions: n.Sessions, Admit: n.Sessions.Admit, Logger: logger(n.Name), CancelElsewhere: n.cancelElsewhere, Memory: memory.New(memoryLimit, unmeasured{}),
+	})
 	listener, err := n.cluster.net.Host(n.Name).Listen(sqlPort)
 	if err != nil {
 		return err
@@ -230,3 +233,11 @@ func (n *Node) Connect() *pgconn.PgConn {
 
 // dialNobody is the network of these nodes for the providers of logins.
 func dialNobody(context.Context, string) (net.Conn, error) { return nil, net.ErrClosed }
+
+const memoryLimit = 2 << 30
+
+// unmeasured is the memory.Process of a node that shares its process with others. Only its holds count.
+type unmeasured struct{}
+
+func (unmeasured) Used() int64 { return 0 }
+func (unmeasured) Collect()    {}

@@ -18,13 +18,13 @@ import (
 	"polyreme/sqlfsm/replay"
 )
 
-// memory is a file system in memory, where there is one: nothing here is about disks.
-const memory = "/dev/shm"
+// ramDisk is a file system in memory, where there is one: nothing here is about disks.
+const ramDisk = "/dev/shm"
 
 // newDir returns a directory for a database.
 func newDir(t testing.TB) string {
 	t.Helper()
-	dir, err := os.MkdirTemp(memory, "sqltest")
+	dir, err := os.MkdirTemp(ramDisk, "sqltest")
 	if err != nil {
 		return t.TempDir()
 	}
@@ -34,7 +34,7 @@ func newDir(t testing.TB) string {
 
 // genesis is the database, by file name, after the first entry of the log. It is made once.
 var genesis = sync.OnceValues(func() (files map[string][]byte, err error) {
-	dir, err := os.MkdirTemp(memory, "sqltest")
+	dir, err := os.MkdirTemp(ramDisk, "sqltest")
 	if err != nil {
 		dir, err = os.MkdirTemp("", "sqltest")
 	}

@@ -99,7 +99,7 @@ func (e *Env) Reset() {
 // SpillTo tells where the statements that begin from now on have their temporary files (sqlite.Conn.SpillTo).
 func (e *Env) SpillTo(space *spill.Space) {
 	if e.conn == nil {
-		e.space = space
+		e.space, e.meter.Memory = space, space.Memory()
 		return
 	}
 	e.conn.SpillTo(space)

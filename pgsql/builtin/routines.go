@@ -70,6 +70,8 @@ func (s *scalarEntry) Call(e *Env, args []types.Value) (types.Value, error) {
 	return v, err
 }
 
+const longArgumentsBytes = 64 << 10
+
 // chargeArguments charges for reading the arguments of a call. It tells to skip the call if that is strict and one is NULL.
 func (e *Env) chargeArguments(args []types.Value, strict, numeric bool) (skip bool, err error) {
 	size := 0
@@ -78,6 +80,11 @@ func (e *Env) chargeArguments(args []types.Value, strict, numeric bool) (skip bo
 			return true, nil
 		}
 		size += len(args[i].Bytes)
+	}
+	if size > longArgumentsBytes { // A function may unpack these, and an element takes far more in memory than in its array.
+		if err := e.meter.Admit(min(4*size, 2*types.ValueBytesMax)); err != nil {
+			return false, err
+		}
 	}
 	if numeric {
 		size += digitsWork(args)

@@ -39,6 +39,7 @@ var listed = map[string]string{
 	"pg_logical_slot_peek_binary_changes": "$1, $2, $3, $4",
 	"pg_show_replication_origin_status":   "",
 	"pg_stat_get_subscription":            "$1",
+	"polyreme_memory":                     "",
 	"polyreme_subscriptions":              "",
 	"pg_extension_update_paths":           "$1",
 	"pg_cursor":                           "",

@@ -83,6 +83,9 @@ func (a *accumulator) begin(states []builtin.Aggregate) []builtin.Aggregate {
 	return states
 }
 
+// elementBytes is about what a state takes for a value that it collects, besides the bytes of a text.
+const elementBytes = 16
+
 // add gives the row in the slots to the states of its group. It returns by about how many bytes these have grown.
 func (a *accumulator) add(states []builtin.Aggregate) (grown int64) {
 	for i := range a.calls {
@@ -98,7 +101,9 @@ func (a *accumulator) add(states []builtin.Aggregate) (grown int64) {
 		case call.Inputs != nil && !a.takesSorted(i):
 		default:
 			if a.step(call, states[i]); call.Collects {
-				grown += types.Footprint(a.args) / 2
+				for i := range a.args {
+					grown += elementBytes + int64(len(a.args[i].Bytes))
+				}
 			}
 		}
 	}
@@ -139,6 +144,9 @@ func (a *accumulator) finish(states []builtin.Aggregate) {
 		if sorter := a.sorters[i]; sorter != nil {
 			var last savedKeys
 			sorter.Sort()
+			if counted, ok := states[i].(builtin.Counted); ok {
+				counted.Expect(sorter.NotNull)
+			}
 			for first := true; sorter.Next(a.r.Slots); first = false {
 				if call.Distinct == nil || first || !last.same(a.r, call.Distinct) {
 					last.save(a.r, call.Distinct)
@@ -187,7 +195,7 @@ func (it *aggregate) next() bool {
 	if !more {
 		return false
 	}
-	it.first, it.states = rowstore.Append(it.first[:0], r.Slots, it.Kept), it.begin(it.states[:0])
+	it.first, it.states = rowstore.Append(r.Meter, it.first[:0], r.Slots, it.Kept), it.begin(it.states[:0])
 	for it.add(it.states); it.input.next(); it.add(it.states) {
 		if !beginsWithKeys(r, it.first, it.Keys) {
 			it.ahead.save(r, it.Kept)

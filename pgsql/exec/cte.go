@@ -1,10 +1,10 @@
 package exec
 
 import (
+	"polyreme/memory"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/rowstore"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 )
 
 // With has a query of WITH computed once for all CTEScans in its input, and only as far as these read it.
@@ -78,9 +78,6 @@ type RecursiveUnion struct {
 	Dedupes     bool
 }
 
-// seenBytesMax bounds the rows that a recursive UNION remembers. Like PostgreSQL it has them in memory, whatever work_mem says.
-const seenBytesMax = 1 << 30
-
 type recursiveUnion struct {
 	*RecursiveUnion
 	r           *Run
@@ -89,13 +86,14 @@ type recursiveUnion struct {
 	working     *sharedRows
 	fresh       *rowstore.List // the rows of this round
 	seen        groupTable
+	hold        *memory.Hold // of seen
 	version     int64
 }
 
 func (n *RecursiveUnion) open(r *Run) iterator {
 	return &recursiveUnion{
 		RecursiveUnion: n, r: r, first: n.First.open(r), step: n.Step.open(r),
-		working: r.sharedAs(n.Version), fresh: r.newList(), seen: groupTable{r: r, keys: n.Distinct},
+		working: r.sharedAs(n.Version), fresh: r.newList(), hold: r.newHold(), seen: groupTable{r: r, keys: n.Distinct},
 	}
 }
 
@@ -136,9 +134,7 @@ func (it *recursiveUnion) isNew() bool {
 	if group != 0 {
 		return false
 	}
-	if it.seen.Insert(hash, it.r.recordOf(it.Slots)); it.seen.Bytes() > seenBytesMax {
-		expr.Fail(pgerr.New(pgerr.OutOfMemory, "out of memory").
-			WithDetail("A recursive UNION keeps more than %d MB of rows.", seenBytesMax>>20).WithHint("Use UNION ALL."))
-	}
+	it.seen.Insert(hash, it.r.recordOf(it.Slots))
+	expr.Check(it.hold.Need(it.r.Meter.Memory, it.seen.Bytes()))
 	return true
 }

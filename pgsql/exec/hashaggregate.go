@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"polyreme/memory"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/rowstore"
@@ -49,8 +50,9 @@ type hashAggregate struct {
 	groups groupTable
 	states []builtin.Aggregate // those of all groups, one group after the other
 	bytes  int64               // of the states
-	read   bool                // the input is at its end
-	given  int                 // how many of the groups have been given
+	hold   *memory.Hold
+	read   bool // the input is at its end
+	given  int  // how many of the groups have been given
 
 	sorter     *rowstore.Sorter // nil until the memory was full
 	overflowed bool
@@ -59,7 +61,7 @@ type hashAggregate struct {
 }
 
 func (n *HashAggregate) open(r *Run) iterator {
-	return &hashAggregate{HashAggregate: n, accumulator: r.newAccumulator(&n.Aggregate), input: n.Input.open(r), groups: groupTable{r: r, keys: n.Keys}}
+	return &hashAggregate{HashAggregate: n, accumulator: r.newAccumulator(&n.Aggregate), hold: r.newHold(), input: n.Input.open(r), groups: groupTable{r: r, keys: n.Keys}}
 }
 
 func (it *hashAggregate) rewind() {
@@ -98,7 +100,7 @@ func (it *hashAggregate) next() bool {
 func (it *hashAggregate) take() (isNew bool) {
 	hash, group := it.groups.find()
 	if isNew = group == 0; isNew {
-		if it.overflowed || it.groups.Bytes()+it.bytes > it.r.Env.SpillSpace().HashBytes {
+		if size := it.groups.Bytes() + it.bytes; it.overflowed || size > it.r.Env.SpillSpace().HashBytes || !it.hold.Fits(it.r.Meter.Memory, size) {
 			it.overflow()
 			return false
 		}
@@ -106,7 +108,10 @@ func (it *hashAggregate) take() (isNew bool) {
 		it.states, group = it.begin(it.states), it.groups.Len()
 		it.bytes += int64(len(it.Calls)) * stateBytes
 	}
-	it.bytes += it.add(it.statesOf(group))
+	if grown := it.add(it.statesOf(group)); grown > 0 { // A group that has begun cannot spill.
+		it.bytes += grown
+		expr.Check(it.hold.Need(it.r.Meter.Memory, it.groups.Bytes()+it.bytes))
+	}
 	return isNew
 }
 

@@ -56,7 +56,7 @@ func (t *keyedTable) add(hash uint64, slots []expr.Slot) {
 	for i := range t.values {
 		record = rowstore.AppendValue(record, &t.values[i])
 	}
-	t.r.record = rowstore.Append(record, t.r.Slots, slots)
+	t.r.record = rowstore.Append(t.r.Meter, record, t.r.Slots, slots)
 	t.r.Charge(rowWork + len(t.r.record))
 	t.table.Add(hash, t.r.record)
 }

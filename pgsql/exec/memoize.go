@@ -3,6 +3,7 @@ package exec
 import (
 	"slices"
 
+	"polyreme/memory"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/rowstore"
 )
@@ -31,21 +32,22 @@ type memoize struct {
 	input iterator
 	known map[string]memo
 	bytes int64
+	hold  *memory.Hold
 
 	key []byte
-	// With hit, left has the rows that are still to give. Otherwise read has those that the input has given, as long as they fit.
-	hit        bool
-	left, read memo
+	// With hit, left has the rows that are still to give. Otherwise read has those that the input has given, until they are dropped for their size.
+	hit, dropped bool
+	left, read   memo
 }
 
 func (n *Memoize) open(r *Run) iterator {
-	return &memoize{Memoize: n, r: r, input: n.Input.open(r), known: map[string]memo{}}
+	return &memoize{Memoize: n, r: r, hold: r.newHold(), input: n.Input.open(r), known: map[string]memo{}}
 }
 
 func (it *memoize) rewind() {
 	it.key = append(it.key[:0], it.r.recordOf(it.Keys)...)
 	if it.left, it.hit = it.known[string(it.key)]; !it.hit {
-		it.read = memo{records: it.read.records[:0]}
+		it.read, it.dropped = memo{records: it.read.records[:0]}, false
 		it.input.rewind()
 	}
 }
@@ -59,25 +61,30 @@ func (it *memoize) next() bool {
 		it.left = memo{rowstore.Cut(it.left.records, it.r.Slots, it.Slots), it.left.rows - 1}
 		return true
 	}
-	more, room := it.input.next(), it.r.Env.SpillSpace().HashBytes
-	if it.readBytes() > room {
+	more := it.input.next()
+	if it.dropped = it.dropped || !it.makeRoom(); it.dropped {
 		return more
 	}
 	if more {
 		it.read = memo{append(it.read.records, it.r.recordOf(it.Slots)...), it.read.rows + 1}
 	}
 	if !more || it.First {
-		it.keep(room)
+		it.known[string(it.key)], it.bytes = memo{slices.Clone(it.read.records), it.read.rows}, it.bytes+it.readBytes()
 	}
 	return more
 }
 
 func (it *memoize) readBytes() int64 { return int64(len(it.key) + len(it.read.records) + memoBytes) }
 
-func (it *memoize) keep(room int64) {
-	if it.bytes += it.readBytes(); it.bytes > room {
-		clear(it.known)
-		it.bytes = it.readBytes()
+// makeRoom tells whether the rows that were read so far fit, if need be in the place of all others.
+func (it *memoize) makeRoom() bool {
+	fits := func(size int64) bool {
+		return size <= it.r.Env.SpillSpace().HashBytes && it.hold.Fits(it.r.Meter.Memory, size)
 	}
-	it.known[string(it.key)] = memo{slices.Clone(it.read.records), it.read.rows}
+	if fits(it.bytes + it.readBytes()) {
+		return true
+	}
+	clear(it.known)
+	it.bytes = 0
+	return fits(it.readBytes())
 }

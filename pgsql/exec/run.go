@@ -3,6 +3,7 @@ package exec
 import (
 	"slices"
 
+	"polyreme/memory"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/rowstore"
@@ -138,6 +139,13 @@ func (r *Run) budget(store interface{ Close() }) rowstore.Budget {
 	return rowstore.Budget{Space: r.Env.SpillSpace(), Meter: r.Meter}
 }
 
+// newHold returns one for what an operator keeps outside of a store. It ends with the run.
+func (r *Run) newHold() *memory.Hold {
+	h := new(memory.Hold)
+	r.stores = append(r.stores, h)
+	return h
+}
+
 func (r *Run) newList() *rowstore.List {
 	l := &rowstore.List{}
 	l.Budget = r.budget(l)
@@ -158,7 +166,7 @@ func (r *Run) newHashTable() *rowstore.HashTable {
 
 // recordOf returns the values of some slots as a record, which is valid until the next call.
 func (r *Run) recordOf(slots []expr.Slot) []byte {
-	r.record = rowstore.Append(r.record[:0], r.Slots, slots)
+	r.record = rowstore.Append(r.Meter, r.record[:0], r.Slots, slots)
 	r.Charge(rowWork + len(r.record))
 	return r.record
 }

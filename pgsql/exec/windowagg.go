@@ -64,7 +64,7 @@ func (p *partition) add() {
 		key = r.Slots[p.Order[0].Slot]
 	}
 	p.record = rowstore.AppendValue(rowstore.AppendValue(p.record[:0], &group), &key)
-	p.record = rowstore.Append(p.record, r.Slots, p.Slots)
+	p.record = rowstore.Append(r.Meter, p.record, r.Slots, p.Slots)
 	r.Charge(rowWork + len(p.record))
 	p.list.Add(p.record)
 	r.counters(p.Counters).holds(p.list)

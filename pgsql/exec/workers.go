@@ -179,7 +179,7 @@ func (t *team) run(r *Run, input *iterator, m *morsel, b *batch) (err error) {
 			default:
 			}
 		}
-		b.records, b.rows = rowstore.Append(b.records, r.Slots, t.Slots), b.rows+1
+		b.records, b.rows = rowstore.Append(r.Meter, b.records, r.Slots, t.Slots), b.rows+1
 		if len(b.records)+b.rows >= batchBytes && !t.send(m, b) {
 			return errDismissed
 		}

@@ -29,4 +29,4 @@ package syscat
 // Version is that of the rows: the version of the cluster (raftlog.Version) in which all nodes
 // know them. When it is in force, the leader brings each database up to date by an entry of the
 // log. Rows that change after a release need the next one.
-const Version = 7
+const Version = 8

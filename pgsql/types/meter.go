@@ -1,6 +1,11 @@
 package types
 
-import "polyreme/pgwire/pgerr"
+import (
+	"math/bits"
+
+	"polyreme/memory"
+	"polyreme/pgwire/pgerr"
+)
 
 // ValueBytesMax is the size of the largest value, and of the largest row: what would
 // make a larger one fails with 54000 before it is made, on every node alike.
@@ -16,6 +21,8 @@ type Meter struct {
 	// More is asked when a portion is used up. It returns the next one, or the error
 	// with which the function is to end. Nil gives without end.
 	More func() (int64, error)
+	// Memory is asked before a long value is made. It is nil where the log is applied.
+	Memory *memory.Account
 }
 
 // Charge counts work that has been done or is about to be. After an error the
@@ -39,7 +46,18 @@ func (m *Meter) refill() error {
 		}
 		m.left += more
 	}
-	return nil
+	return m.Admit(8 * longBytes) // This stands for the short values of a portion, so that any long statement can be canceled for its memory.
+}
+
+// longBytes is the size from which on the budget hears of a value.
+const longBytes = 1 << 10
+
+// Admit comes before so many bytes are allocated. It charges no work.
+func (m *Meter) Admit(size int) error {
+	if size < longBytes {
+		return nil
+	}
+	return m.Memory.Admit(int64(size))
 }
 
 // Left returns what is left of the last portion; less than 0 after more work than that.
@@ -52,6 +70,8 @@ func (m *Meter) Reset() { m.left = 0 }
 func (m *Meter) Room(size int) error {
 	if size > ValueBytesMax || size < 0 {
 		return ValueTooLarge()
+	} else if err := m.Admit(size); err != nil {
+		return err
 	}
 	return m.Charge(size)
 }
@@ -60,6 +80,11 @@ func (m *Meter) Room(size int) error {
 func (m *Meter) Extend(size, more int) error {
 	if size+more > ValueBytesMax {
 		return ValueTooLarge()
+	}
+	if bits.Len(uint(size)) != bits.Len(uint(size+more)) { // A value that grows is admitted whenever it has doubled.
+		if err := m.Admit(2 * (size + more)); err != nil {
+			return err
+		}
 	}
 	return m.Charge(more)
 }

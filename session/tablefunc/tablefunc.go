@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"polyreme/memory"
 	"polyreme/pgsql/parse/quote"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -17,9 +18,9 @@ import (
 // Call is a call of one of them. Values go through their texts, as in PostgreSQL.
 type Call struct {
 	// Query returns the texts of the values of some rows, and how many columns they have.
-	Query func(sql string) (rows [][]types.Value, columns int, err error)
-	Width int   // of the result
-	Room  int64 // for it, in bytes
+	Query  func(sql string) (rows [][]types.Value, columns int, err error)
+	Width  int // of the result
+	Memory *memory.Account
 
 	rows [][]types.Value
 }
@@ -44,10 +45,8 @@ func (c *Call) Run(name string, a []types.Value) (_ [][]types.Value, err error) 
 func (c *Call) add(first ...types.Value) error {
 	row := make([]types.Value, c.Width)
 	copy(row, first)
-	if c.rows, c.Room = append(c.rows, row), c.Room-types.Footprint(row); c.Room < 0 {
-		return pgerr.New(pgerr.OutOfMemory, "the result of the function is too large").WithHint("Raise polyreme.workspace_mem.")
-	}
-	return nil
+	c.rows = append(c.rows, row)
+	return c.Memory.Admit(types.Footprint(row))
 }
 
 func (c *Call) normal(n int64, mean, deviation float64) (err error) {

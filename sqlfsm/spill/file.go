@@ -27,12 +27,13 @@ func (s *Space) Create() (*File, error) {
 	if s.files >= filesMax {
 		return nil, pgerr.New(pgerr.InsufficientResources, "the session has %d temporary files", filesMax).WithHint("Close cursors, or raise work_mem.")
 	}
-	file, err := os.CreateTemp(s.Dir, "spill-")
-	if err != nil {
-		return nil, failure("create", err)
+	if err := s.Account.OpenFile(); err != nil {
+		return nil, err
 	}
-	if err := os.Remove(file.Name()); err != nil {
-		return nil, failure("create", errors.Join(err, file.Close()))
+	file, err := createUnnamed(s.Dir)
+	if err != nil {
+		s.Account.CloseFile()
+		return nil, failure("create", err)
 	}
 	s.files++
 	s.Made++
@@ -41,6 +42,16 @@ func (s *Space) Create() (*File, error) {
 		key = atrest.NewKey(atrest.NewSecret())
 	}
 	return &File{space: s, file: file, plain: key.File(file, atrest.Pages)}, nil
+}
+
+func createUnnamed(dir string) (*os.File, error) {
+	file, err := os.CreateTemp(dir, "spill-")
+	if err != nil {
+		return nil, err
+	} else if err := os.Remove(file.Name()); err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return file, nil
 }
 
 // Size is where the last byte that was written ends.
@@ -128,6 +139,7 @@ func (f *File) Close() {
 	}
 	if err := f.file.Close(); !errors.Is(err, os.ErrClosed) { // no other error matters: nobody wants what it holds
 		f.space.files--
+		f.space.Account.CloseFile()
 	}
 	f.space.used -= f.size
 	f.size, f.tail = 0, nil

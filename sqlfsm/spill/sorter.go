@@ -6,6 +6,8 @@ import (
 	"container/heap"
 	"encoding/binary"
 	"slices"
+
+	"polyreme/memory"
 )
 
 const (
@@ -19,6 +21,7 @@ const (
 // end (Knuth, The Art of Computer Programming, 5.4).
 type Sorter struct {
 	memory  int64
+	hold    memory.Hold
 	records []byte // of the next run
 	entries []entry
 	spool   *Spool // has the runs
@@ -39,7 +42,8 @@ func (s *Space) NewSorter(memory int64) *Sorter { return &Sorter{memory: memory,
 // Add adds a copy of a record.
 func (s *Sorter) Add(record []byte) error {
 	s.entries = append(s.entries, entry{headOf(record), len(s.records), len(s.records) + len(record)})
-	if s.records = append(s.records, record...); int64(len(s.records)+entryBytes*len(s.entries)) < s.memory {
+	s.records = append(s.records, record...)
+	if size := int64(len(s.records) + entryBytes*len(s.entries)); size < s.memory && s.hold.Fits(s.spool.space.Memory(), size) {
 		return nil
 	}
 	return s.writeRun(s.inMemory)
@@ -126,6 +130,7 @@ func (s *Sorter) merge(runs []run, charge func(bytes int) error, take func([]byt
 func (s *Sorter) Close() {
 	if s != nil {
 		s.spool.Close()
+		s.hold.Close()
 		s.records, s.entries, s.runs = nil, nil, nil
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"os"
 	"syscall"
 
+	"polyreme/memory"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -32,6 +33,8 @@ type Space struct {
 	SortBytes  int64 // work_mem
 	HashBytes  int64 // work_mem times hash_mem_multiplier
 	LimitBytes int64 // temp_file_limit; negative for none
+	// Account may have things spill earlier. It is nil for the node's own work.
+	Account *memory.Account
 
 	// Made and Written count its files and their bytes, until somebody resets them.
 	Made, Written int64
@@ -42,6 +45,14 @@ type Space struct {
 
 	numbered map[uint64]*Spool
 	numbers  uint64 // that were given
+}
+
+// Memory returns the Account. It takes nil.
+func (s *Space) Memory() *memory.Account {
+	if s == nil {
+		return nil
+	}
+	return s.Account
 }
 
 // Used returns how many bytes its files have.

@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"io"
 	"slices"
+
+	"polyreme/memory"
 )
 
 // bufferBytes is how much is written at once.
@@ -15,6 +17,7 @@ type Spool struct {
 	memory int64  // up to how many bytes it needs no file
 	file   *File  // nil until then
 	tail   []byte // what follows the file
+	hold   memory.Hold
 	number uint64 // 0 until it is asked for
 }
 
@@ -54,15 +57,38 @@ func (s *Spool) written() int64 {
 }
 
 // Append adds a copy of a record. After an error the spool is as it was.
-func (s *Spool) Append(record []byte) (err error) {
-	before := len(s.tail)
-	if needed := len(record) + binary.MaxVarintLen32; cap(s.tail)-before < needed { // append would grow a long tail only by a quarter.
-		s.tail = append(make([]byte, 0, max(before, int(min(int64(2*before), s.memory)))+needed), s.tail...)
+func (s *Spool) Append(record []byte) error {
+	if needed := len(record) + binary.MaxVarintLen32; cap(s.tail)-len(s.tail) < needed {
+		if err := s.grow(needed); err != nil {
+			return err
+		}
 	}
+	before := len(s.tail)
 	s.tail = append(binary.AppendUvarint(s.tail, uint64(len(record))), record...)
 	if int64(len(s.tail)) <= s.memory {
 		return nil
 	}
+	err := s.writeTail()
+	if err != nil {
+		s.tail = s.tail[:before]
+	}
+	return err
+}
+
+// grow makes room for so many more bytes. It doubles a long tail, which append would grow only by a quarter.
+func (s *Spool) grow(needed int) error {
+	size := func() int { return max(len(s.tail), int(min(int64(2*len(s.tail)), s.memory))) + needed }
+	if s.file == nil && !s.hold.Fits(s.space.Memory(), int64(size())) {
+		if err := s.writeTail(); err != nil {
+			return err
+		}
+	}
+	s.tail = append(make([]byte, 0, size()), s.tail...)
+	return nil
+}
+
+// writeTail moves it to the file. From then on the spool keeps only a buffer.
+func (s *Spool) writeTail() (err error) {
 	if s.file == nil {
 		s.file, err = s.space.Create()
 	}
@@ -70,9 +96,9 @@ func (s *Spool) Append(record []byte) (err error) {
 		err = s.file.WriteAt(s.tail, s.file.Size())
 	}
 	if err != nil {
-		s.tail = s.tail[:before]
 		return err
 	}
+	s.hold.Close()
 	if s.tail, s.memory = s.tail[:0], bufferBytes; cap(s.tail) > 4*bufferBytes {
 		s.tail = nil
 	}
@@ -100,6 +126,7 @@ func (s *Spool) Close() {
 		return
 	}
 	delete(s.space.numbered, s.number)
+	s.hold.Close()
 	if s.tail = nil; s.file != nil {
 		s.file.Close()
 	}
@@ -147,6 +174,11 @@ func (r *Reader) Next() (record []byte, ok bool, err error) {
 			return nil, false, failure("read from", io.ErrUnexpectedEOF)
 		}
 		want := int(min(max(int64(r.ahead), int64(n)+int64(size)), end-from))
+		if want > cap(r.buffer) {
+			if err := r.spool.space.Memory().Admit(int64(want)); err != nil {
+				return nil, false, err
+			}
+		}
 		r.buffer = slices.Grow(r.buffer[:0], want)[:want]
 		if err := r.spool.readAt(r.buffer, from); err != nil {
 			r.at, r.rest, r.buffer = from, nil, nil

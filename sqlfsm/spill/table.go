@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/binary"
 	"sort"
+
+	"polyreme/memory"
 )
 
 const (
@@ -26,6 +28,7 @@ type Table struct {
 	rows   []row
 	chains map[string]chain
 	size   int64 // of these
+	hold   memory.Hold
 
 	all    *Spool  // nil while it is in memory
 	sorter *Sorter // until it is sealed
@@ -83,9 +86,10 @@ func (t *Table) Add(key, value []byte) error {
 		t.chains[string(key)] = chain{len(t.rows), len(t.rows)}
 		t.size += int64(keyBytes + len(key))
 	}
-	if t.space == nil || t.size <= t.space.HashBytes {
+	if t.space == nil || t.size <= t.space.HashBytes && t.hold.Fits(t.space.Account, t.size) {
 		return nil
 	}
+	defer t.hold.Close()
 	return t.spill()
 }
 
@@ -127,6 +131,7 @@ func (t *Table) Seal(charge func(bytes int) error) error {
 
 // Close drops the files. It is idempotent.
 func (t *Table) Close() {
+	t.hold.Close()
 	t.all.Close()
 	t.sorter.Close()
 	t.sorted.Close()

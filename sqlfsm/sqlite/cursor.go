@@ -265,6 +265,9 @@ func (k *treeCursor) overflow(offset, bytes int) ([]byte, error) {
 	}
 	if len(k.spare) < k.size {
 		k.freeSpare()
+		if err := k.conn.meter.Admit(k.size); err != nil {
+			return nil, err
+		}
 		p := libc.Xmalloc(k.conn.tls, libc.Tsize_t(k.size))
 		if p == 0 {
 			return nil, errNoMemory

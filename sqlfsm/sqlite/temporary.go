@@ -50,6 +50,7 @@ const transientKiB = -lib.SQLITE_DEFAULT_CACHE_SIZE
 // 1 MB and a transient table 2. With nil, under which no earlier statement may go on, they keep all in memory.
 func (c *Conn) SpillTo(space *spill.Space) {
 	db := at[lib.Tsqlite3](c.db)
+	c.meter.Memory = space.Memory()
 	if c.temporary.space, db.Ftemp_store = space, tempStoreMemory; space == nil {
 		return
 	}

@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/stream"
 	"polyreme/txn/plans"
 	"polyreme/txn/writebuffer"
@@ -40,6 +41,8 @@ type Set struct {
 	unclaimed map[uint32]bool
 	// notified has channels and payloads in turn.
 	notified []types.Value
+	// sent has the same notifications, so that each is kept once.
+	sent map[sqlfsm.Notification]bool
 	counters
 	tallies tallies
 	// kinds says what each tag of the buffer means. Tag 0 is for records that the log does not get.
@@ -61,8 +64,8 @@ type Session struct {
 
 // counters are the numbers that a rollback takes back.
 type counters struct {
-	messages                     int
-	notifiedBytes, expectedBytes int64
+	messages, notifiedBytes int
+	expectedBytes           int64
 }
 
 // Expectation is a search that must find in the log what it has found on the state of the transaction, without its changes.
@@ -130,6 +133,9 @@ func (s *Set) RollbackTo(m Mark, keepsReads bool) {
 		p.undone = p.undone || p.since >= m.rows.End()
 	}
 	s.Session.Local.RollbackTo(m.local)
+	for pair := range slices.Chunk(s.notified[m.notified:], 2) {
+		delete(s.sent, sqlfsm.Notification{Channel: string(pair[0].Bytes), Payload: string(pair[1].Bytes)})
+	}
 	s.Statements, s.notified, s.tallies.list = slices.Clip(s.Statements[:m.statements]), s.notified[:m.notified], s.tallies.list[:m.tallies]
 	if !keepsReads {
 		s.Expected, s.counters = s.Expected[:m.expected], m.counters
@@ -186,11 +192,20 @@ func (s *Set) Expect(x Expectation) {
 // ExpectedBytes is about the memory of all expectations.
 func (s *Set) ExpectedBytes() int64 { return s.expectedBytes }
 
-// Notify adds a notification, and returns about how much memory all take.
-func (s *Set) Notify(channel, payload string) (bytes int64) {
+// Notify adds a notification, unless the set has it already or the log would refuse so many.
+func (s *Set) Notify(channel, payload string) error {
+	n := sqlfsm.Notification{Channel: channel, Payload: payload}
+	if s.sent[n] {
+		return nil
+	} else if err := sqlfsm.CheckNotified(s.notifiedBytes + n.Bytes()); err != nil {
+		return err
+	}
+	if s.sent == nil {
+		s.sent = map[sqlfsm.Notification]bool{}
+	}
+	s.sent[n], s.notifiedBytes = true, s.notifiedBytes+n.Bytes()
 	s.notified = append(s.notified, types.TextValue(channel), types.TextValue(payload))
-	s.notifiedBytes += types.Footprint(s.notified[len(s.notified)-2:])
-	return s.notifiedBytes
+	return nil
 }
 
 // Emit adds a message for logical decoding, at this place among the rows.

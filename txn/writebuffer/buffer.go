@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"polyreme/memory"
 	"polyreme/sqlfsm/spill"
 )
 
@@ -35,6 +36,7 @@ type Buffer struct {
 	// trees are those that have entries in memory. These take used bytes, and room is their bound.
 	trees      []*tree
 	used, room int64
+	hold       memory.Hold
 	// runs has the blocks of all trees that are not in memory.
 	runs blockFile
 	// garbage is about how many bytes of the log a new view cannot see.
@@ -74,6 +76,7 @@ func New(space *spill.Space, budget int64) *Buffer {
 // Close drops all changes, and the files. It takes nil.
 func (b *Buffer) Close() {
 	if b != nil {
+		b.hold.Close()
 		b.log.Close()
 		b.long.Close()
 		b.runs.spool.Close()
@@ -225,12 +228,12 @@ func (b *Buffer) Scan(from, to Seq, take func(*Version) error) error {
 
 // makeRoom spills the largest trees if all together have more than their memory.
 func (b *Buffer) makeRoom() error {
-	if b.used <= b.room {
+	if b.used <= b.room && b.hold.Fits(b.space.Account, b.used) {
 		return nil
 	}
 	slices.SortStableFunc(b.trees, func(x, y *tree) int { return cmp.Compare(x.used, y.used) })
 	views := slices.Sorted(maps.Keys(b.views))
-	for b.used > b.room/2 {
+	for left := min(b.used, b.room) / 2; b.used > left; {
 		last := len(b.trees) - 1
 		if err := b.trees[last].spill(views); err != nil {
 			return err

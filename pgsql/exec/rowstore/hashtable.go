@@ -107,7 +107,7 @@ func (t *HashTable) Add(hash uint64, record []byte) {
 		expr.Check(t.file.Add(keyOf(uint32(hash>>32)), record))
 		return
 	}
-	if t.memory.add(hash, record); t.memory.Bytes() <= t.Space.HashBytes && t.count < math.MaxInt32/4 {
+	if t.memory.add(hash, record); t.fits(t.memory.Bytes(), t.Space.HashBytes) && t.count < math.MaxInt32/4 {
 		return
 	}
 	t.file = spill.NewTable(t.Space)
@@ -117,6 +117,7 @@ func (t *HashTable) Add(hash uint64, record []byte) {
 		t.memory.entries[i].record = nil
 	}
 	t.memory = Buckets{}
+	t.hold.Close()
 }
 
 func keyOf(hash uint32) []byte { return binary.BigEndian.AppendUint32(make([]byte, 0, 4), hash) }
@@ -135,7 +136,10 @@ func (t *HashTable) Close() {
 	if t.file != nil {
 		t.file.Close()
 	}
-	t.memory.Reset()
+	if t.memory.Reset(); t.hold.Bytes() > 0 {
+		t.memory = Buckets{}
+	}
+	t.hold.Close()
 	t.file, t.count = nil, 0
 }
 

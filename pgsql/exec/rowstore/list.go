@@ -31,7 +31,7 @@ func (l *List) Bytes() (size int64, spilled bool) {
 
 // Add appends a copy of a record.
 func (l *List) Add(record []byte) {
-	if l.count++; l.spool == nil && l.bytes+int64(len(l.memory)*sliceBytes) < l.Space.SortBytes {
+	if l.count++; l.spool == nil && l.fits(l.bytes+int64(len(l.memory)*sliceBytes), l.Space.SortBytes) {
 		l.memory = append(l.memory, l.keep(record))
 		return
 	}
@@ -49,7 +49,10 @@ func (l *List) Close() {
 	if l.spool != nil {
 		l.spool.Close()
 	}
-	l.reset()
+	if l.reset(); l.hold.Bytes() > 0 {
+		l.memory = nil
+	}
+	l.hold.Close()
 	l.memory, l.spool, l.places, l.count = l.memory[:0], nil, l.places[:0], 0
 }
 

@@ -1,5 +1,5 @@
 // Package rowstore holds the rows of the executor's operators: in a List, in a Sorter, or in a HashTable. Each keeps to the
-// memory that work_mem gives it, and puts what is beyond that into the temporary files of sqlfsm/spill.
+// memory that work_mem and the node's budget give it, and puts what is beyond that into the temporary files of sqlfsm/spill.
 //
 // A row is a record: the values of some slots, one after the other. Values that are read from a record alias it.
 //
@@ -10,6 +10,7 @@ import (
 	"encoding/binary"
 	"math"
 
+	"polyreme/memory"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/types"
 	"polyreme/sqlfsm/spill"
@@ -19,6 +20,12 @@ import (
 type Budget struct {
 	Space *spill.Space
 	Meter *types.Meter // it ends long work when the query is canceled
+	hold  memory.Hold
+}
+
+// fits tells whether a store may have a size in memory, of which the settings allow some bytes.
+func (b *Budget) fits(size, allowed int64) bool {
+	return size < allowed && b.hold.Fits(b.Space.Account, size)
 }
 
 // shortInt tags an integer of four bytes. Other values are tagged by their types.Kind, or by types.BlanksTag.
@@ -70,8 +77,11 @@ func CutValue(record []byte, v *types.Value) []byte {
 }
 
 // Append appends the values of some slots to a record.
-func Append(record []byte, values []types.Value, slots []expr.Slot) []byte {
+func Append(meter *types.Meter, record []byte, values []types.Value, slots []expr.Slot) []byte {
 	for _, slot := range slots {
+		if size := len(record) + len(values[slot].Bytes); size > cap(record) {
+			expr.Check(meter.Admit(2 * size)) // Whoever keeps the record copies it.
+		}
 		record = AppendValue(record, &values[slot])
 	}
 	return record

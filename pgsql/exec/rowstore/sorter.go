@@ -68,6 +68,8 @@ type Sorter struct {
 	*Sorting
 	// Bound, unless it is 0, is how many of the first rows are wanted.
 	Bound int64
+	// NotNull counts the rows whose first key is not NULL.
+	NotNull int
 
 	arena
 	entries []sortEntry
@@ -117,7 +119,9 @@ func (s *Sorter) Bytes() int64 {
 
 // Add adds the row that the slots have.
 func (s *Sorter) Add(values []types.Value) {
-	s.record = s.record[:0]
+	if s.record = s.record[:0]; !values[s.keys[0].Slot].IsNull() {
+		s.NotNull++
+	}
 	for i := range s.keys {
 		v := &values[s.keys[i].Slot]
 		if convert := s.convert[i]; convert != nil {
@@ -131,16 +135,17 @@ func (s *Sorter) Add(values []types.Value) {
 	if s.heap && s.compare(e, s.entries[0]) >= 0 {
 		return
 	}
-	s.record = Append(s.record, values, s.rest)
+	s.record = Append(s.Meter, s.record, values, s.rest)
 	expr.Check(s.Meter.Charge(len(s.record)))
 	if s.heap {
+		expr.Check(s.Meter.Admit(len(s.record) - cap(s.entries[0].record)))
 		e.record = append(s.entries[0].record[:0], s.record...)
 		s.replaceTop(e)
 		return
 	}
 	e.record = s.keep(s.record)
 	s.entries = append(s.entries, e)
-	full := s.bytes+int64(len(s.entries))*sortEntryBytes >= s.Space.SortBytes
+	full := !s.fits(s.bytes+int64(len(s.entries))*sortEntryBytes, s.Space.SortBytes)
 	if n := int64(len(s.entries)); s.Bound > 0 && s.spool == nil && (n-s.Bound > s.Bound || full && n > s.Bound) {
 		s.makeHeap()
 	} else if full {
@@ -335,6 +340,10 @@ func (s *Sorter) Close() {
 		s.spool.Close()
 	}
 	s.reset()
-	clear(s.entries)
+	if clear(s.entries); s.hold.Bytes() > 0 {
+		s.entries = nil
+	}
+	s.hold.Close()
+	s.NotNull = 0
 	s.entries, s.heap, s.given, s.spool, s.runs = s.entries[:0], false, 0, nil, nil
 }
