@@ -153,7 +153,7 @@ spec:
             httpGet: {scheme: HTTPS, port: http, path: /readyz}
             periodSeconds: 3
             timeoutSeconds: 3
-          resources: {"requests":{"cpu":"1","memory":"1Gi"}}
+          resources: {"limits":{"memory":"1Gi"},"requests":{"cpu":"1","memory":"1Gi"}}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -62,6 +62,7 @@ storage:
   size: 20Gi
   className: "" # the cluster's default
 
+# Unless limits names another amount, a node may use the memory that it requests. It keeps its clients within that.
 resources:
   requests: {cpu: "1", memory: 1Gi}
 

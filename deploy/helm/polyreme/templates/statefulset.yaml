@@ -124,7 +124,7 @@ spec:
             httpGet: {scheme: HTTPS, port: http, path: /readyz}
             periodSeconds: 3
             timeoutSeconds: 3
-          resources: {{ toJson .Values.resources }}
+          resources: {{ toJson (merge (dict) (deepCopy (.Values.resources | default dict)) (dict "limits" (pick ((.Values.resources).requests | default dict) "memory"))) }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
