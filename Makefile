@@ -28,7 +28,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 LDFLAGS  := -s -w
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation isolation-15 apps hostile hostile-states generated effects migrations failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-encryption bench-restart bench-micro pg-compare regress regress-15 regress-15-short docker clean setup setup-long
+.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation isolation-15 apps hostile greedy hostile-states generated effects migrations failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-encryption bench-restart bench-micro pg-compare regress regress-15 regress-15-short docker clean setup setup-long
 
 build: ## the binary, static and stripped
 	go build -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -107,7 +107,8 @@ LONG_PACKAGES := backup console drivers dumps extensions hostile manual monitori
 RESTORES      := ^Test(Directory|ArchivesOfReleases|ArchivesThroughUpgrades)$$
 
 integration: build ## real processes: clusters, upgrades, restores, security, schedules, hostile states
-	export PG_VERSION=$(SUITE); scripts/pg-regress-sources.sh; go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v $(patsubst %,-e '/%$$',$(LONG_PACKAGES) regress random generated states))
+	export PG_VERSION=$(SUITE); scripts/pg-regress-sources.sh; go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v $(patsubst %,-e '/%$$',$(LONG_PACKAGES) regress random generated states greedy))
+	go test -count=1 ./integration/greedy
 	go test -count=1 ./integration/backup -run '$(RESTORES)'
 	$(MEMORY) scripts/with-postgres.sh go test -count=1 ./integration/isolation/random
 	$(MEMORY) go test -count=1 ./integration/generated ./integration/hostile/states
@@ -138,6 +139,9 @@ deployments: build ## as root: installs the Debian package, builds by go install
 hostile: build ## rolling restarts, then random valid statements that hurt, on three nodes (TIME=1h SEED=7)
 	go test -count=1 ./integration/cluster -run TestRollingRestart -restart.rounds=20 -restart.wait=300ms
 	go test -count=1 -timeout 0 -v ./integration/hostile -hostile.wait=2s -hostile.late=100ms -hostile.calls=50000 -hostile.time=$(or $(TIME),10m) -hostile.seed=$(or $(SEED),1)
+
+greedy: build ## 200 clients that want more memory than their node has, beside pgbench (TIME=1h SEED=7)
+	go test -count=1 -timeout 0 -v ./integration/greedy -time $(or $(TIME),10m) -seed $(or $(SEED),1)
 
 hostile-states: build ## random schemas and transactions that contradict their constraints, on three nodes (TIME=1h FROM=1000)
 	$(MEMORY) go test -count=1 -timeout 0 -v ./integration/hostile/states -time $(or $(TIME),10m) -from $(or $(FROM),1000)
