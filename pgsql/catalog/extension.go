@@ -178,6 +178,24 @@ func (e *Edit) DropExtension(oid uint32) {
 
 var pgExtension = newTable("pg_extension", `oid* extname extowner extnamespace extrelocatable extversion extconfig extcondition`)
 
+// withoutSharedMembers returns two versions of an extension without the first and the last members that both have. Each statement of a script adds
+// a member, and must not compare the rows of all others. Either version may be nil.
+func withoutSharedMembers(was, is *Extension) (_, _ *Extension) {
+	if was == nil || is == nil {
+		return was, is
+	}
+	a, b := was.Members, is.Members
+	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
+		a, b = a[1:], b[1:]
+	}
+	for len(a) > 0 && len(b) > 0 && a[len(a)-1] == b[len(b)-1] {
+		a, b = a[:len(a)-1], b[:len(b)-1]
+	}
+	was, is = new(*was), new(*is)
+	was.Members, is.Members = a, b
+	return was, is
+}
+
 // extension writes the rows of an extension and of what it owns.
 func (w *rowWriter) extension(x *Extension) {
 	if x == nil {

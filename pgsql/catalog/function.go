@@ -69,7 +69,7 @@ func (c *Catalog) FunctionsNamed(schema uint32, name string) []*Function {
 
 // HasFunctionNamed tells whether any schema declares one.
 func (c *Catalog) HasFunctionNamed(name string) bool {
-	for schema := range c.schemas {
+	for schema := range c.schemas { // in any order: one is enough
 		if len(c.FunctionsNamed(schema, name)) > 0 {
 			return true
 		}

@@ -167,8 +167,9 @@ func (e *Edit) rows() (before, after []row) {
 		is.function(e.functions[oid])
 	}
 	for _, oid := range sortedKeys(e.extensions) {
-		was.extension(e.base.extensions[oid])
-		is.extension(e.extensions[oid])
+		before, after := withoutSharedMembers(e.base.extensions[oid], e.extensions[oid])
+		was.extension(before)
+		is.extension(after)
 	}
 	for _, oid := range sortedKeys(e.entities) {
 		was.entity(e.base.Entity(oid))
