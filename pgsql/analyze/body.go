@@ -35,6 +35,8 @@ type body struct {
 const (
 	bodyDepthMax = 50   // bodies in bodies
 	bodiesMax    = 1000 // in a statement
+	// nestedMax is from how many bodies on those within others are called, unless an index may need them.
+	nestedMax = 16
 )
 
 // declaredCall completes the call of a function that a schema declares.
@@ -111,6 +113,15 @@ func (a *Analyzer) inlineBody(x *tree.Call) {
 // asksForPath finds what looks at the search path while a body runs. Taken into a statement, it would see the caller's.
 var asksForPath = regexp.MustCompile(`(?i)search_path|current_schema|to_reg|_is_visible`)
 
+// hasRoomFor tells whether the statement may take in one more body. Bodies that call each other several times multiply, although a run may need few of them.
+func (a *Analyzer) hasRoomFor(f *catalog.Function) bool {
+	immutable := func(f *catalog.Function) bool { return f.Volatility == 'i' }
+	if len(a.within) < 2 || !a.sent || a.names.Options.ChangesSchema || immutable(f) || slices.ContainsFunc(a.within, immutable) {
+		return a.inlined <= bodiesMax
+	}
+	return a.inlined <= nestedMax
+}
+
 // onlySelect returns the query that a function consists of, nil if it is not one, or runs with
 // settings of its own.
 func (a *Analyzer) onlySelect(f *catalog.Function) *ast.SelectStmt {
@@ -120,7 +131,7 @@ func (a *Analyzer) onlySelect(f *catalog.Function) *ast.SelectStmt {
 	own := slices.ContainsFunc(f.Config, func(item string) bool {
 		return !strings.HasPrefix(item, "search_path=") || asksForPath.MatchString(f.Body)
 	})
-	if f.Language != "sql" || f.Procedure() || own || f.Definer && f.Owner != a.names.Role().OID || a.prints || a.inlined > bodiesMax {
+	if f.Language != "sql" || f.Procedure() || own || f.Definer && f.Owner != a.names.Role().OID || a.prints || !a.hasRoomFor(f) {
 		return nil
 	}
 	stmts, err := parse.Parse(f.Body)
