@@ -11,6 +11,7 @@ const (
 	rowCost       = 1.0
 	operatorCost  = 0.15 // for each node of an expression
 	seekCost      = 0.5  // for each row that an index leads to, also if that is the next row of the table
+	stepCost      = 2.0  // for each quarter of a page that a long row takes
 	emitCost      = 0.3  // for each row that a join gives
 	storeCost     = 1.0  // for each row that is kept in a list
 	rereadCost    = 0.5  // and for reading it again

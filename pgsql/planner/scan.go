@@ -134,7 +134,9 @@ func (c *scanCosting) descent() float64 { return 1 + math.Log2(c.rows)/2 }
 func (c *scanCosting) missShare() float64 { return max(0, 1-cachedPages/c.pages) }
 
 // visit is the cost of a row that is read in the order of the table.
-func (c *scanCosting) visit() float64 { return rowCost + pageCost*c.missShare()*c.pages/c.rows }
+func (c *scanCosting) visit() float64 {
+	return rowCost + pageCost*c.missShare()*c.pages/c.rows + stepCost*math.Floor(min(c.width, pageBytes)/longBytes)
+}
 
 func (c *scanCosting) sequential() *path {
 	off := c.p.disabled(distribution.SeqScans)
