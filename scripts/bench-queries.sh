@@ -32,4 +32,7 @@ else
   compare lookups lookups 0
   compare writes writes 0
   compare "writes with COMMIT" commits 0
+  for server in "$ours" "$theirs"; do sql "$server" -v rows=300000 -f $data/shop.sql -c 'VACUUM ANALYZE'; done
+  sleep 60 # GIN and GiST indexes are filled in the background.
+  compare shapes shapes 0
 fi
