@@ -105,7 +105,7 @@ func (s *Session) copyIn(ctx context.Context, p *portal, r *pgwire.Reply) error 
 	options.LoneMarker = p.Plan.Catalog.Level.Has(level.Refusals)
 	l := &copyLoader{
 		load: s.client.Load(&p.Portal), plan: c, from: cmp.Or(c.Encoding, r.Encoding), binary: c.Format == plan.CopyBinary,
-		decoder: copyfmt.NewDecoder(options, names), env: s.client.ValueEnv(p.Plan.Catalog),
+		decoder: copyfmt.NewDecoder(options, names), env: new(txn.Input).Begin(ctx, s.client).Metered(s.client.ValueEnv(p.Plan.Catalog)),
 		notice: func(e *pgerr.Error) { s.notice(e, r) },
 	}
 	var received int64

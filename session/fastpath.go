@@ -42,7 +42,7 @@ func (s *Session) fastPath(ctx context.Context, m *pgproto3.FunctionCall, r *pgw
 	for _, format := range m.ArgFormatCodes {
 		bound.ParameterFormatCodes = append(bound.ParameterFormatCodes, int16(format))
 	}
-	if err := s.bindParams(p, bound); err != nil {
+	if err := s.bindParams(ctx, p, bound); err != nil {
 		return nil, err
 	}
 	if _, err := s.run(ctx, p, 1, false, r); err != nil {

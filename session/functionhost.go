@@ -54,7 +54,7 @@ func onlyComputes(p *plans.Plan) bool {
 func (h *functionHost) Options() parse.Options {
 	return parse.Options{
 		BackslashEscapes: !h.client.Settings().ConformingStrings,
-		Interrupted:      h.client.Planning(h.ctx),
+		Interrupted:      new(txn.Input).Begin(h.ctx, h.client).Interrupted,
 	}
 }
 

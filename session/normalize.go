@@ -57,7 +57,7 @@ func (s *Session) normalized(ctx context.Context, sql string) (*plans.Plan, []ty
 		return nil, nil
 	}
 	params := make([]types.Value, len(literals))
-	env := s.client.ValueEnv(cat)
+	env := s.input.Begin(ctx, s.client).Metered(s.client.ValueEnv(cat))
 	for i := range literals {
 		if params[i], ok = literalValue(&literals[i], p.Params[i], env); !ok {
 			return nil, nil

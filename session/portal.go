@@ -93,7 +93,7 @@ func (s *Session) bind(ctx context.Context, m *pgproto3.Bind) error {
 			if err := s.revalidate(ctx, p, cat); err != nil {
 				return err
 			}
-			return s.bindParams(p, m)
+			return s.bindParams(ctx, p, m)
 		})
 	}
 	if err != nil {
@@ -136,7 +136,7 @@ func (s *Session) dropPortalsAfter(savepoints int) {
 }
 
 // bindParams decodes the parameter values into storage form.
-func (s *Session) bindParams(p *portal, m *pgproto3.Bind) error {
+func (s *Session) bindParams(ctx context.Context, p *portal, m *pgproto3.Bind) error {
 	want := p.Plan.Params
 	if n := len(m.ParameterFormatCodes); n > 1 && n != len(m.Parameters) {
 		return pgerr.New(pgerr.ProtocolViolation, "bind message has %d parameter formats but %d parameters", n, len(m.Parameters))
@@ -157,7 +157,7 @@ func (s *Session) bindParams(p *portal, m *pgproto3.Bind) error {
 		memory = make([]byte, 0, size)
 	}
 	p.Params = make([]types.Value, len(want))
-	env := s.client.ValueEnv(p.Plan.Catalog)
+	env := s.input.Begin(ctx, s.client).Metered(s.client.ValueEnv(p.Plan.Catalog))
 	for i, data := range m.Parameters {
 		if data == nil {
 			continue

@@ -159,7 +159,7 @@ const longText = 64 << 10
 func (s *Session) parseText(ctx context.Context, sql string) (parse.Script, error) {
 	options := parse.Options{BackslashEscapes: !s.client.Settings().ConformingStrings}
 	if len(sql) > longText {
-		options.Interrupted = s.client.Planning(ctx)
+		options.Interrupted = s.input.Begin(ctx, s.client).Interrupted
 	}
 	return options.ParseScript(sql)
 }

@@ -25,6 +25,7 @@ type Session struct {
 	start    pgwire.Startup
 	began    time.Time
 	client   *txn.Client
+	input    txn.Input // of the message at hand
 	listener *notify.Listener
 
 	// defaults are the settings the session began with, reported what the client was told.

@@ -124,10 +124,11 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 }
 
 func (c *Client) optionsOf(ctx context.Context, cat *catalog.Catalog, literals *settings.State) plan.Options {
+	input := new(Input).Begin(ctx, c)
 	options := plan.Options{
 		Catalog: cat, SearchPath: c.SearchPath(), NamedPath: c.NamedPath(), Env: c.ValueEnv(cat),
-		Literals: &literals.Env, User: c.User(), OIDs: &c.oids, SkipBodies: c.settings.SkipBodies,
-		Interrupted: c.Planning(ctx),
+		Literals: input.Metered(&literals.Env), User: c.User(), OIDs: &c.oids, SkipBodies: c.settings.SkipBodies,
+		Interrupted: input.Interrupted,
 	}
 	who := c.settings.Identity()
 	options.Role, options.SessionRole, options.Random = who.Current, who.Session, rand.Text

@@ -1,7 +1,6 @@
 package txn
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -65,20 +64,5 @@ func (t *Transaction) limitAnew() {
 		t.end = time.Time{}
 	case t.end.IsZero():
 		t.end = time.Now().Add(t.settings.TransactionLimit)
-	}
-}
-
-// Planning returns what the parser and the planner ask for every few hundred nodes. Their trees can be far larger than the text, and
-// they may run before the statement has the context of Limit.
-func (c *Client) Planning(ctx context.Context) (interrupted func() error) {
-	const nodesBytes = 64 << 10
-	var began time.Time
-	return func() error {
-		if limit := c.settings.StatementTimeout; began.IsZero() {
-			began = time.Now()
-		} else if limit > 0 && time.Since(began) > limit {
-			return errStatementTimeout()
-		}
-		return cmp.Or(context.Cause(ctx), c.memory.Admit(nodesBytes))
 	}
 }

@@ -181,7 +181,7 @@ func (a *Analyzer) constant(c *ast.Const) tree.Expr {
 	case ast.ConstInt8:
 		x.OID, x.Val = types.Int8OID, types.IntValue(c.Int)
 	case ast.ConstNumeric:
-		v, err := types.ParseText(types.NumericOID, -1, []byte(c.Text), a.names.Env)
+		v, err := types.ParseText(types.NumericOID, -1, []byte(c.Text), a.names.Options.Literals)
 		a.names.Check(c.Pos(), err)
 		x.OID, x.Val = types.NumericOID, v.Clone()
 	case ast.ConstString:

@@ -258,6 +258,9 @@ func (p *arrayParser) item() error {
 		return nil
 	}
 	v, err := ParseText(p.elem, p.typmod, word, p.env)
+	if err == nil && p.env != nil && len(v.Bytes) > len(word) {
+		err = p.env.Meter.Spelled(len(p.out), len(v.Bytes)-len(word))
+	}
 	if err != nil {
 		return err
 	}

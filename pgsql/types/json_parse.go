@@ -112,7 +112,7 @@ func (p *jsonParser) number() error {
 		return err
 	}
 	p.out = append(p.out, v.Bytes...)
-	return nil
+	return p.meter.Spelled(len(p.out)-len(v.Bytes), len(v.Bytes)-len(p.lex.token()))
 }
 
 func (p *jsonParser) array() error {

@@ -66,6 +66,18 @@ func (m *Meter) Left() int64 { return m.left }
 // Reset drops what is left of the last portion.
 func (m *Meter) Reset() { m.left = 0 }
 
+// Spelled charges for the bytes by which input has made a part of a value longer than its text, as it does with 1e100000.
+// The value had size bytes before. The entries of releases were not charged for that, so only a client is. The meter may be nil.
+func (m *Meter) Spelled(size, bytes int) error {
+	const digitWork = 50
+	if m == nil || m.Memory == nil || bytes <= 0 {
+		return nil
+	} else if err := m.Extend(size, bytes); err != nil {
+		return err
+	}
+	return m.Charge(digitWork * bytes)
+}
+
 // Room charges for a value of size bytes that is about to be made, or refuses it.
 func (m *Meter) Room(size int) error {
 	if size > ValueBytesMax || size < 0 {

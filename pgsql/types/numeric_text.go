@@ -13,7 +13,9 @@ import (
 // numericInput is numericIn that also reads the forms of PlainDigits.
 func numericInput(typmod int32, text []byte, env *Env) (Value, error) {
 	v, err := numericIn(typmod, text)
-	if err == nil || pgerr.Code(err) != pgerr.InvalidTextRepresentation || env.oldInput() {
+	if len(v.Bytes) > longBytes && env != nil {
+		return v, env.Meter.Spelled(0, len(v.Bytes)-len(text))
+	} else if err == nil || pgerr.Code(err) != pgerr.InvalidTextRepresentation || env.oldInput() {
 		return v, err
 	}
 	if v, other := numericIn(typmod, PlainDigits(trimSpace(text))); other == nil || pgerr.Code(other) != pgerr.InvalidTextRepresentation {
