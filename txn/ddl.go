@@ -80,8 +80,12 @@ func (t *Transaction) runDefinition(ctx context.Context, p *Portal) (result raft
 
 // checkFormat refuses DDL that has to wait for the end of an upgrade.
 func (t *Transaction) checkFormat(ctx context.Context, p *plans.Plan) error {
+	temporaryType := func(oid uint32) bool { // An older leader would drop its schema without it.
+		return p.NewCatalog != nil && p.NewCatalog.TypeByOID(types.OID(oid)) != nil && p.NewCatalog.IsTemporary(oid)
+	}
 	possible := func() bool {
-		return t.Format().Has(raftlog.TreeWrites) || !slices.ContainsFunc(p.Ops, func(op plan.Op) bool { return op.Bare })
+		return t.Format().Has(raftlog.TreeWrites) ||
+			!slices.ContainsFunc(p.Ops, func(op plan.Op) bool { return op.Bare }) && !slices.ContainsFunc(p.Changes, temporaryType)
 	}
 	if possible() {
 		return nil

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"polyreme/pgsql/analyze/lookup"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
@@ -35,9 +34,7 @@ func (d *Planner) checkLabel(label string) {
 func (d *Planner) newTypeName(names []string) (schema *catalog.Schema, name string) {
 	rv := RangeVarOf(names)
 	schema = d.schemaFor(rv.Schema, rv.Name, -1)
-	if lookup.IsTemporaryName(schema.Name) {
-		d.fail(-1, pgerr.Unsupported("types in a schema of temporary relations are not supported"))
-	}
+	d.refuseOthersTemporary(schema)
 	if !d.Edit.FreeTypeName(schema.OID, rv.Name) {
 		d.failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", rv.Name)
 	}

@@ -18,9 +18,7 @@ import (
 func (d *Planner) CreateFunction(s *ast.CreateFunctionStmt, bind func(*catalog.Function, *catalog.Catalog)) (*Change, *catalog.Function) {
 	rv := RangeVarOf(s.Name)
 	schema := d.schemaFor(rv.Schema, rv.Name, -1)
-	if lookup.IsTemporaryName(schema.Name) && !d.names.IsOwnTemporary(schema.Name) {
-		d.failf(-1, pgerr.InsufficientPrivilege, "permission denied for schema %s", schema.Name)
-	}
+	d.refuseOthersTemporary(schema)
 	f := d.readFunction(s, d.names.Role().OID)
 	if s.Replace {
 		d.keepBaseTypes(s, schema.OID, f)

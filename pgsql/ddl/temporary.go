@@ -27,6 +27,13 @@ func (d *Planner) temporarySchema() *catalog.Schema {
 	return d.Edit.NewSchema(own, catalog.BootstrapUserOID)
 }
 
+// refuseOthersTemporary keeps new functions and types out of the temporary schemas of other sessions.
+func (d *Planner) refuseOthersTemporary(s *catalog.Schema) {
+	if lookup.IsTemporaryName(s.Name) && !d.names.IsOwnTemporary(s.Name) {
+		d.failf(-1, pgerr.InsufficientPrivilege, "permission denied for schema %s", s.Name)
+	}
+}
+
 // checkPersistence refuses a relation that the schema, which the statement names,
 // is not for (RangeVarAdjustRelationPersistence).
 func (d *Planner) checkPersistence(rv *ast.RangeVar, s *catalog.Schema) {
@@ -101,35 +108,17 @@ func (d *Planner) DropTemporary() *Change {
 
 // emptyTemporary drops all that is in a schema of temporary relations, and tells whether there was anything.
 func (d *Planner) emptyTemporary(own *catalog.Schema) bool {
-	var all []*catalog.Relation
-	for _, r := range d.names.Catalog.Relations() {
-		if r.Schema == own.OID && r.Kind != catalog.KindIndex {
-			all = append(all, r)
-		}
-	}
-	functions := slices.DeleteFunc(d.names.Catalog.Functions(), func(f *catalog.Function) bool { return f.SchemaOID != own.OID })
-	entities := slices.DeleteFunc(d.names.Catalog.Entities(0), func(x *catalog.Entity) bool { return x.Schema != own.OID })
-	if len(all)+len(functions)+len(entities) == 0 {
-		return false
-	}
 	drop := newDropper(d, ast.Cascade)
-	for _, x := range entities {
-		drop.roots = append(drop.roots, root{entity: x})
-	}
-	if drop.quiet = true; len(entities) > 0 {
-		drop.run()
-	}
-	d.dropAll(all, functions...)
-	return true
+	drop.quiet = true
+	drop.schemaContents(root{schema: own})
+	drop.run()
+	return len(drop.gone)+len(drop.types)+len(drop.functions) > 0
 }
 
 // dropAll drops relations with everything that depends on them, and says nothing.
-func (d *Planner) dropAll(relations []*catalog.Relation, functions ...*catalog.Function) {
+func (d *Planner) dropAll(relations []*catalog.Relation) {
 	drop := newDropper(d, ast.Cascade)
 	drop.quiet = true
-	for _, f := range functions {
-		drop.roots = append(drop.roots, root{function: f})
-	}
 	for _, r := range relations {
 		if s := r.Sequence; s == nil || s.OwnedBy == 0 { // else it goes with its table
 			drop.roots = append(drop.roots, root{name: d.describe(r), relation: r})

@@ -77,7 +77,7 @@ func (d *Planner) setTypeSchema(s *ast.AlterObjectSchemaStmt) *Change {
 		return d.Nothing()
 	case types.RangeElem(t.OID) != 0:
 		d.fail(-1, pgerr.Unsupported("types of ranges cannot be moved to another schema"))
-	case lookup.IsTemporaryName(schema.Name):
+	case lookup.IsTemporaryName(schema.Name), lookup.IsTemporaryName(d.names.Catalog.SchemaByOID(t.Schema).Name):
 		d.failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
 	case !d.Edit.FreeTypeName(schema.OID, t.Name):
 		d.failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists in schema \"%s\"", t.Name, schema.Name)

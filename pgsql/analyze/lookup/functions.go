@@ -95,7 +95,11 @@ func (l *Names) Function(call *ast.FuncCall, in []types.OID, names []string) (fo
 			return nil, t.OID
 		}
 		// Release 0.1 calls a function that takes the argument, and programs may rely on it.
-		if t := l.DeclaredNamed(call.Name); t != nil && best == nil && typeconv.CastByCall(types.ByOID(l.Catalog.BaseType(t.OID)), in[0]) {
+		t := l.DeclaredNamed(call.Name)
+		if t != nil && len(call.Name) == 1 && l.Catalog.IsTemporary(uint32(t.OID)) { // It could take the place of a function that another role calls.
+			t = nil
+		}
+		if t != nil && best == nil && typeconv.CastByCall(types.ByOID(l.Catalog.BaseType(t.OID)), in[0]) {
 			l.Found.CastCalls = l.Found.CastCalls || l.Views == 0
 			return nil, l.declaredType(&ast.TypeName{At: call.At, Names: call.Name}, t)
 		}
