@@ -98,7 +98,15 @@ func (s *Session) callArguments(ctx context.Context, p *txn.Portal, i int) ([]ty
 
 // callRows runs the query of call number i, and gives take its rows, which have so many columns. Each is valid for the call.
 func (s *Session) callRows(ctx context.Context, p *txn.Portal, i, columns int, take func([]types.Value) error) error {
-	q := &txn.Portal{Plan: p.Plan.OfCall(i), Params: p.Params}
+	q, shown := &txn.Portal{Plan: p.Plan.OfCall(i), Params: p.Params}, columns
+	if raw := p.Plan.Raw; p.Plan.Calls[i].Write != nil {
+		raw.Stmt = p.Plan.Calls[i].Write
+		write, err := s.planRaw(ctx, raw, p.Plan.Text, declaredAsIn(p.Plan), p.Plan.Catalog)
+		if err != nil {
+			return err
+		}
+		q.Plan, q.Fixed, shown = write, true, len(write.Result)
+	}
 	defer q.Close()
 	if err := s.client.Query(ctx, q); err != nil {
 		return err
@@ -109,7 +117,7 @@ func (s *Session) callRows(ctx context.Context, p *txn.Portal, i, columns int, t
 		if more, err := q.Rows.Next(); err != nil || !more {
 			return err
 		}
-		for i := range row {
+		for i := range shown {
 			row[i] = q.Rows.Column(i)
 		}
 		if err := take(row); err != nil {

@@ -97,11 +97,7 @@ func (s *Session) creationOverExecuted(ctx context.Context, p *portal, t *ast.Cr
 	}
 	create, raw := *t, query.Plan.Raw
 	create.Query, raw.Stmt = raw.Stmt, &create
-	declared := make([]uint32, len(query.Plan.Params))
-	for i, oid := range query.Plan.Params {
-		declared[i] = uint32(oid)
-	}
-	planned, err := s.planRaw(ctx, raw, query.Plan.Text, declared, cat)
+	planned, err := s.planRaw(ctx, raw, query.Plan.Text, declaredAsIn(query.Plan), cat)
 	return &portal{Portal: txn.Portal{Plan: planned, Params: query.Params}, started: true}, err
 }
 
@@ -227,4 +223,13 @@ func (s *Session) deallocate(t *ast.DeallocateStmt, r *pgwire.Reply) error {
 	delete(s.statements, t.Name)
 	r.CommandComplete("DEALLOCATE")
 	return nil
+}
+
+// declaredAsIn returns the types of a plan's parameters, as Parse would declare them.
+func declaredAsIn(p *plans.Plan) []uint32 {
+	declared := make([]uint32, len(p.Params))
+	for i, oid := range p.Params {
+		declared[i] = uint32(oid)
+	}
+	return declared
 }

@@ -32,7 +32,9 @@ func (d *Planner) CreateTableAs(s *ast.CreateTableAsStmt) *Change {
 		d.analyzer.UseSafePath()
 	}
 	q := d.analyzer.Query(&analyze.Scope{}, sel)
-	d.analyzer.ParamTypes()
+	if d.analyzer.ParamTypes(); s.MatView && d.analyzer.WritesInWith > 0 {
+		d.failf(-1, pgerr.FeatureNotSupported, "materialized views must not use data-modifying statements in WITH")
+	}
 	cols := q.Visible()
 	if len(s.Into.Columns) > len(cols) {
 		d.failf(-1, pgerr.SyntaxError, "too many column names were specified")
@@ -63,7 +65,8 @@ func (d *Planner) CreateTableAs(s *ast.CreateTableAsStmt) *Change {
 	}
 	rel := newRelation(d.names.Catalog, c.Catalog, c.Changed, s.Into.Rel)
 	d.names.Does(effect.Inserts)
-	if c.Fill, c.Counts = d.fill(rel, q), true; refreshes {
+	c.Fill, c.Counts = d.fill(rel, q), true
+	if c.Fill.Source = sel; refreshes {
 		c.Role = rel.Owner
 	}
 	return c
@@ -116,6 +119,8 @@ func (d *Planner) typeNameOf(x tree.Expr, column string) *ast.TypeName {
 type Fill struct {
 	Query *tree.Query
 	Table *catalog.Relation
+	// Source is the query as CREATE TABLE AS has it, and else nil.
+	Source *ast.SelectStmt
 }
 
 // fill puts the rows of a query into a table that has none.
@@ -129,5 +134,5 @@ func (d *Planner) fill(rel *catalog.Relation, q *tree.Query) *Fill {
 	if rows.Targets == nil { // A list of rows needs a column.
 		rows.Targets = []tree.Target{{X: &tree.Const{Base: tree.Typed(types.Int8OID, -1, -1)}}}
 	}
-	return &Fill{rows, rel}
+	return &Fill{Query: rows, Table: rel}
 }

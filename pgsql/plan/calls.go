@@ -24,10 +24,11 @@ type Call struct {
 	Collation uint32 // of its arguments, see builtin.Function
 	Defined   []byte // their columns, see builtin.Function
 	Args      []Argument
-	Query     *Statement // has the arguments in its first row, where Args do not say them
-	Outs      []int      // of a procedure: which of its arguments the columns of the result are
-	Columns   int        // of that list
-	Role      uint32     // that it runs as, 0 for the client's
+	Query     *Statement      // has the arguments in its first row, where Args do not say them
+	Write     *ast.SelectStmt // in the place of Query, one with writes in WITH, which the session plans
+	Outs      []int           // of a procedure: which of its arguments the columns of the result are
+	Columns   int             // of that list
+	Role      uint32          // that it runs as, 0 for the client's
 }
 
 // Argument is a parameter of the statement, counted from 1, or a value.
@@ -160,7 +161,10 @@ func (c *caller) function(r *tree.Entry) {
 
 // callsOfChange plans what the client's node computes before a change of the schema.
 func (a planner) callsOfChange(st *Statement, c *ddl.Change) {
-	if c.Fill != nil {
+	if c.Fill != nil && a.analyzer.WritesInWith > 0 {
+		st.Calls = []Call{{Write: c.Fill.Source, Columns: len(c.Fill.Query.Targets)}}
+		st.Fill = &Fill{a.describe(c.Fill.Table, canRefuse), c.Counts}
+	} else if c.Fill != nil {
 		st.Calls = []Call{{Query: a.callQuery(c.Fill.Query), Columns: len(c.Fill.Query.Targets), Role: c.Role}}
 		st.Fill, st.Locks = &Fill{a.describe(c.Fill.Table, canRefuse), c.Counts}, st.Calls[0].Query.Locks
 	}

@@ -159,7 +159,7 @@ func (st *Statement) Queries() (all []*queryplanner.Query) {
 	switch {
 	case st.Planned != nil:
 		return append(all, st.Planned)
-	case st.Fill != nil:
+	case st.Fill != nil && st.Calls[0].Query != nil:
 		return st.Calls[0].Query.Queries()
 	case st.Modify != nil:
 		for _, s := range st.Modify.Stages {

@@ -322,7 +322,8 @@ func (a planner) finish(st *Statement) {
 	}
 	a.checkForeignTables(st)
 	a.checkPublished(st)
-	if a.analyzer.WritesInWith > 0 && st.Modify == nil && st.Kind != Explain && (st.Copy == nil || !st.Copy.Writes) {
+	bySession := st.Copy != nil && st.Copy.Writes || isCreateAs(st.Node)
+	if a.analyzer.WritesInWith > 0 && st.Modify == nil && st.Kind != Explain && !bySession {
 		a.fail(-1, pgerr.Unsupported("data-modifying statements in WITH are not supported in this place"))
 	}
 	st.Params, st.ParamDomains = a.analyzer.ParamTypes(), a.analyzer.ParamDomains()

@@ -106,3 +106,10 @@ func resultColumn(t *tree.Target) Column {
 	}
 	return c
 }
+
+// isCreateAs tells whether a statement makes a table of a query's rows.
+func isCreateAs(stmt ast.Stmt) bool {
+	query, isQuery := stmt.(*ast.SelectStmt)
+	_, creates := stmt.(*ast.CreateTableAsStmt)
+	return creates || isQuery && query.Into != nil
+}
