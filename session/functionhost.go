@@ -244,6 +244,9 @@ func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsq
 		return nil, err
 	} else if done {
 		h.calls.reply.TakeBack() // the tag
+		if p.Plan.WritesCatalog() {
+			result.Changes, result.Count = true, p.catalogRows
+		}
 		return result, nil
 	}
 	if _, ok := p.Plan.Raw.Stmt.(*ast.CallStmt); ok {

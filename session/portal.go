@@ -25,6 +25,8 @@ type portal struct {
 
 	// dropped is called at each row that the portal's caller does not keep. It is nil but for EXPLAIN (SERIALIZE).
 	dropped func()
+	// catalogRows counts the rows that a write to a system catalog has found.
+	catalogRows int64
 
 	started  bool
 	level    int  // how many savepoints there were at Bind

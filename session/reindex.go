@@ -160,7 +160,7 @@ func (s *Session) reindexTable(ctx context.Context, p *portal, r *catalog.Relati
 				e.commands = append(e.commands, ddl.Command{Address: catalog.Address{Class: catalog.PgClassOID, OID: i.OID}, Tag: e.tag})
 			}
 		}
-		if outdated := !i.Exact && cat.NeedsExact(i); isBelow(cat, i, only) && (outdated || i.Unbuilt || i.MayGoStale() && !concurrently) {
+		if outdated := !i.Exact && cat.NeedsExact(i); isBelow(cat, i, only) && (outdated || i.Invalid && r.Key == nil || i.MayGoStale() && !concurrently) {
 			u.Reindexed = append(u.Reindexed, i.OID)
 		}
 	}

@@ -1,16 +1,11 @@
 package session
 
 import (
-	"context"
-
 	"polyreme/locks"
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/service/statistics"
 	"polyreme/txn/plans"
@@ -92,46 +87,6 @@ func (h *functionHost) lockStatisticsOf(oid uint32) (*catalog.Catalog, *catalog.
 		return nil, nil, errNoRelation(oid)
 	}
 	return cat, cat.RelationByOID(oid), nil
-}
-
-// updateSizes runs an UPDATE of the sizes in pg_class, by which statistics were set before PostgreSQL had these functions.
-func (s *Session) updateSizes(ctx context.Context, p *portal, t *ast.UpdateStmt, r *pgwire.Reply) error {
-	if err := s.client.CheckWritable("UPDATE"); err != nil {
-		return err
-	}
-	h, leave, err := s.enterFunction(ctx, true)
-	if err != nil {
-		return err
-	}
-	defer leave()
-	needTransaction(s.client)
-	query := &plpgsql.Statement{Text: p.Plan.Text, Raw: p.Plan.Raw, Params: p.Plan.Params}
-	query.Raw.Stmt = plan.SizesQuery(t)
-	found, err := h.Run(ctx, query, p.Params, 0)
-	for i := 0; err == nil && i < len(found.Rows); i++ {
-		err = h.updateSizesOf(found.Rows[i], t.Set)
-	}
-	if err == nil {
-		r.CommandCompleteCount("UPDATE", int64(len(found.Rows)))
-	}
-	return err
-}
-
-// updateSizesOf takes a row of plan.SizesQuery.
-func (h *functionHost) updateSizesOf(row []types.Value, columns []ast.ResTarget) error {
-	stmt := &ast.RestoreStatsStmt{Relation: uint32(row[len(columns)].Int64())}
-	for i, c := range columns {
-		if row[i].IsNull() {
-			return pgerr.New(pgerr.NotNullViolation, "null value in column \"%s\" of relation \"pg_class\" violates not-null constraint", c.Name)
-		} else if err := statistics.CheckRows(row[i]); err != nil && c.Name == "reltuples" {
-			return err
-		}
-		stmt.Values = append(stmt.Values, ast.CatalogValue{Column: c.Name, Value: row[i]})
-	}
-	if _, _, err := h.lockStatisticsOf(stmt.Relation); err != nil {
-		return err
-	}
-	return (&installer{functionHost: h}).own(stmt, "UPDATE pg_class …")
 }
 
 func errNoRelation(oid uint32) error {

@@ -88,8 +88,8 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 		return true, s.lock(ctx, t, r)
 	case *ast.VacuumStmt:
 		return true, s.vacuum(ctx, p, t, r)
-	case *ast.UpdateStmt:
-		return true, s.updateSizes(ctx, p, t, r)
+	case *ast.UpdateStmt, *ast.DeleteStmt:
+		return true, s.writeCatalog(ctx, p, r)
 	case *ast.UnlistenStmt:
 		return true, s.unlisten(ctx, t, last, r)
 	case *ast.ListenStmt:

@@ -294,7 +294,7 @@ type Index struct {
 	Temporal         byte        // PrimaryKey or Unique where the EXCLUDE constraint was declared as such a key, WITHOUT OVERLAPS
 	Parent           uint32      // of a partition's index: the one that it is attached to, 0 none
 	HasSubclass      bool        // of a partitioned table's: it has or had some attached
-	Invalid          bool        // of a partitioned table's: some partitions have none attached yet; of another: it is Unbuilt
+	Invalid          bool        // of a partitioned table's: some partitions have none attached yet; of another: it is Unbuilt, or a superuser has hidden it
 	Unbuilt          bool        // CREATE INDEX CONCURRENTLY has failed: it has no entries, and Unique is false
 	UniqueOnceBuilt  bool        // of such an index: it was declared UNIQUE
 	Clustered        bool        // CLUSTER has named it last; that does not order any rows

@@ -136,7 +136,7 @@ func (e *Edit) Rewrites() []Rewrite {
 	}
 	for _, oid := range sortedKeys(e.types) {
 		if was, is := e.base.types.get(oid), e.types[oid]; was != nil && is != nil && was.Enum != is.Enum { // To rename a label is to delete one.
-			all = append(all, Rewrite{Class: PgEnumOID, OID: uint32(oid), Deletes: len(is.Enum.Values) == len(was.Enum.Values)})
+			all = append(all, Rewrite{Class: PgEnumOID, OID: uint32(oid), Deletes: len(is.Enum.Values) <= len(was.Enum.Values)})
 		}
 	}
 	if e.shared != nil {

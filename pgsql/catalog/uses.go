@@ -131,7 +131,7 @@ func (e *Edit) ReliesOn(yield func(oid uint32, version uint64)) {
 	for _, oid := range sortedKeys(e.types) {
 		old, t := e.base.types.get(oid), e.types[oid]
 		switch {
-		case t == nil, old != nil && t.Kind == 'd': // a table that uses it may be in the making
+		case t == nil, old != nil && (t.Kind == 'd' || t.Enum != nil && old.Enum != nil && len(t.Enum.Values) < len(old.Enum.Values)): // a table that uses it may be in the making
 			yield(0, e.base.Version)
 			return
 		case old != nil:

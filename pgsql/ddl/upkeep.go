@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/rowedit"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 )
 
 // Upkeep plans what a command of maintenance changes in pg_class.
@@ -40,6 +41,9 @@ func (d *Planner) reindex(table *catalog.Relation, indexes []uint32) {
 		if !slices.Contains(indexes, old.OID) {
 			continue
 		}
+		if old.Invalid && table.Key == nil {
+			d.Edit.Relation(table.OID).IndexByOID(old.OID).Invalid = false
+		}
 		if old.Unbuilt {
 			r, i := d.Edit.Index(old.OID)
 			d.resume(r, i)
@@ -69,4 +73,21 @@ func advanceFilenodes(step int64, relations []uint32) []Op {
 		op.Params = append(op.Params, types.IntValue(step), types.IntValue(int64(oid)))
 	}
 	return []Op{op}
+}
+
+// SetValid hides an index from the planner or shows it again, or makes a constraint NOT VALID.
+func (d *Planner) SetValid(s *ast.SetValidStmt) *Change {
+	if r, k := d.names.Catalog.ConstraintByOID(s.OID); k != nil {
+		d.Edit.Relation(r.OID).ConstraintByOID(k.OID).Validated = false
+		return d.Finish()
+	}
+	i := d.names.Catalog.Index(s.OID)
+	if i == nil || i.Invalid != s.Valid {
+		return d.Nothing()
+	} else if r := d.names.Catalog.RelationByOID(i.Table); r.System || r.Key != nil || i.Unbuilt || i.Unique || i.Constraint != 0 {
+		d.fail(-1, pgerr.Unsupported("setting indisvalid of index \"%s\" is not supported", i.Name).
+			WithHint("That works for built indexes that are neither unique nor partitioned. Use REINDEX or DROP INDEX for others."))
+	}
+	d.Edit.Relation(i.Table).IndexByOID(i.OID).Invalid = !s.Valid
+	return d.Finish()
 }

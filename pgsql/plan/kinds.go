@@ -19,9 +19,9 @@ func init() { kinds = kindsOf(slices.Concat(allKinds(), adminKinds())) } // EXPL
 func allKinds() []kind {
 	return []kind{
 		planned(planner.selectStatement),
-		writes[*ast.InsertStmt]("INSERT 0"),
+		planned(planner.insertStatement),
 		planned(planner.update),
-		writes[*ast.DeleteStmt]("DELETE"),
+		planned(planner.delete),
 		planned(planner.merge),
 		planned(planner.copyStatement),
 		planned(planner.notify),
@@ -85,6 +85,8 @@ func allKinds() []kind {
 		planned(planner.recompute),
 		planned(planner.upkeep),
 		planned(planner.restoreStats),
+		planned(planner.setValid),
+		planned(planner.dropLabel),
 		unlessCompleted(changesAs(alterTableTag, (*ddl.Planner).AlterTable)),
 		changesAs(func(s *ast.AlterTableMoveAllStmt) string { return "ALTER " + objectWord(s.Object) }, (*ddl.Planner).MoveAll),
 		unlessScripted("ALTER EXTENSION", changesAs(setSchemaTag, (*ddl.Planner).SetSchema)),
@@ -167,10 +169,7 @@ func planned[S ast.Stmt](plan func(planner, S) *Statement) kind {
 	return kind{reflect.TypeFor[S](), func(a planner, s ast.Stmt) *Statement { return plan(a, s.(S)) }}
 }
 
-// writes is a statement that changes rows.
-func writes[S ast.Stmt](tag string) kind {
-	return planned(func(a planner, s S) *Statement { return a.write(s, tag) })
-}
+func (a planner) insertStatement(s *ast.InsertStmt) *Statement { return a.write(s, "INSERT 0") }
 
 // changes is a statement about the schema.
 func changes[S ast.Stmt](tag string, change func(*ddl.Planner, S) *ddl.Change) kind {

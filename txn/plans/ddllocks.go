@@ -470,11 +470,11 @@ func ddlOf(stmt ast.Stmt) ddlLocks {
 			d.names = append(d.names, lockedName{rel: parent, mode: locks.ShareUpdateExclusive})
 		}
 		return d
-	case *ast.CommentStmt:
+	case *ast.CommentStmt, *ast.SetValidStmt:
 		return ddlLocks{mode: locks.ShareUpdateExclusive, others: locks.ShareUpdateExclusive}
 	case *ast.GrantStmt:
 		return on(nil, locks.AccessShare)
-	case *ast.AlterDomainStmt: // it reads the columns that have the domain
+	case *ast.AlterDomainStmt, *ast.DropLabelStmt: // They read the columns that have the type.
 		return ddlLocks{mode: locks.Share, others: locks.Share}
 	}
 	return on(nil, locks.AccessExclusive)

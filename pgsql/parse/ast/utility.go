@@ -241,6 +241,18 @@ type UpkeepStmt struct {
 	NoChildren bool     // the same for relhassubclass
 }
 
+// SetValidStmt has no syntax. An UPDATE of pg_index.indisvalid runs it, and one that clears pg_constraint.convalidated.
+type SetValidStmt struct {
+	OID   uint32 // of the index or the constraint
+	Valid bool
+}
+
+// DropLabelStmt has no syntax. A DELETE from pg_enum runs it.
+type DropLabelStmt struct {
+	Name  []string
+	Label string
+}
+
 // RestoreStatsStmt has no syntax. pg_restore_relation_stats and its kin run it, after they have checked its values.
 type RestoreStatsStmt struct {
 	Relation  uint32
@@ -299,6 +311,8 @@ func (*ReindexStmt) stmt()        {}
 func (*RecomputeStmt) stmt()      {}
 func (*UpkeepStmt) stmt()         {}
 func (*RestoreStatsStmt) stmt()   {}
+func (*SetValidStmt) stmt()       {}
+func (*DropLabelStmt) stmt()      {}
 func (*ClusterStmt) stmt()        {}
 func (*CheckPointStmt) stmt()     {}
 func (*ConstraintsSetStmt) stmt() {}

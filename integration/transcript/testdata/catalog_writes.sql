@@ -1,0 +1,51 @@
+-- Migrations write to some columns of the system catalogs.
+CREATE SCHEMA catalog_writes;
+SET search_path = catalog_writes;
+CREATE TYPE mood AS ENUM ('sad', 'fine', 'glad', 'odd');
+CREATE DOMAIN feeling AS mood;
+CREATE TABLE parent (id int PRIMARY KEY);
+CREATE TABLE child (id int CONSTRAINT positive CHECK (id > 0), parent int REFERENCES parent, now mood DEFAULT 'fine', all_ mood[], felt feeling);
+CREATE INDEX by_id ON child (id);
+ALTER TABLE child DISABLE TRIGGER ALL;
+INSERT INTO child VALUES (1, 7, 'sad', '{sad,NULL}', 'fine'), (2, NULL, NULL, NULL, NULL);
+ALTER TABLE child ENABLE TRIGGER ALL;
+-- Rails tests its fixtures in this way.
+CREATE PROCEDURE verify() LANGUAGE plpgsql AS $$ BEGIN EXECUTE 'UPDATE pg_catalog.pg_constraint SET convalidated=false WHERE conname = ''child_parent_fkey'' AND connamespace::regnamespace = ''catalog_writes''::regnamespace; ALTER TABLE child VALIDATE CONSTRAINT child_parent_fkey;'; END $$;
+\set VERBOSITY terse
+CALL verify();
+INSERT INTO parent VALUES (7);
+CALL verify();
+\set VERBOSITY default
+UPDATE pg_constraint k SET convalidated = NOT convalidated FROM pg_attribute a WHERE a.attrelid = k.conrelid AND conrelid = 'child'::regclass;
+SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 'child'::regclass ORDER BY 1;
+INSERT INTO child VALUES (0);
+DO $$ DECLARE n int; was text := 'positive'; BEGIN UPDATE pg_constraint SET convalidated = true WHERE conrelid = 'child'::regclass AND conname = was; GET DIAGNOSTICS n = ROW_COUNT; RAISE NOTICE '% %', n, FOUND; END $$;
+SELECT conname, convalidated FROM pg_constraint WHERE conrelid = 'child'::regclass ORDER BY 1;
+UPDATE pg_enum SET enumlabel = upper(enumlabel) WHERE enumtypid = 'mood'::regtype AND enumlabel < 'g';
+DELETE FROM pg_enum WHERE enumlabel = 'glad' AND enumtypid = (SELECT 'mood'::regtype);
+BEGIN;
+DELETE FROM pg_enum e USING pg_type t WHERE t.oid = e.enumtypid AND t.oid = 'mood'::regtype AND enumlabel = 'odd';
+SELECT enum_range(NULL::mood);
+ROLLBACK;
+SELECT enum_range(NULL::mood);
+INSERT INTO child VALUES (3, 7, 'glad');
+UPDATE pg_index SET indisvalid = false WHERE indexrelid = 'by_id'::regclass;
+INSERT INTO child VALUES (3);
+SET enable_seqscan = off;
+SET jit = off;
+EXPLAIN (COSTS OFF) SELECT * FROM child WHERE id = 3;
+REINDEX INDEX by_id;
+SELECT indisvalid FROM pg_index WHERE indexrelid = 'by_id'::regclass;
+SELECT * FROM child WHERE id = 3;
+CREATE DATABASE catalog_writes;
+UPDATE pg_database SET datallowconn = 'false', datconnlimit = 3, datistemplate = true WHERE datname = 'catalog_writes';
+SELECT datallowconn, datconnlimit, datistemplate FROM pg_database WHERE datname = 'catalog_writes';
+DROP DATABASE catalog_writes;
+UPDATE pg_database SET datistemplate = false WHERE datname = 'catalog_writes';
+DROP DATABASE catalog_writes;
+SET ROLE pg_monitor;
+UPDATE pg_index SET indisvalid = false;
+DELETE FROM pg_enum;
+RESET ROLE;
+SET client_min_messages = warning;
+DROP SCHEMA catalog_writes CASCADE;
