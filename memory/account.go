@@ -19,7 +19,7 @@ type Account struct {
 	cancel func(*pgerr.Error)
 	// held is the sum of its holds, and made all that its running statement was admitted.
 	held, made, files atomic.Int64
-	// unasked was admitted without the budget. coming is what the budget has admitted last, and may not be allocated yet.
+	// unasked was admitted without the budget. coming is what the budget has admitted lately, and may not be allocated yet.
 	unasked, coming  atomic.Int64
 	exempt, canceled atomic.Bool
 }

@@ -81,8 +81,9 @@ func (b *Budget) refusal() *pgerr.Error {
 
 // admits tells whether the process has room for so many more bytes of an account.
 func (b *Budget) admits(a *Account, bytes int64) bool {
+	coming := max(bytes, a.coming.Load()/8*7) // What was admitted before may be allocated bit by bit.
 	if b.expected.Add(bytes) <= b.mark(lookMark) {
-		a.coming.Store(bytes)
+		a.coming.Store(coming)
 		return true
 	}
 	a.coming.Store(0)
@@ -97,7 +98,7 @@ func (b *Budget) admits(a *Account, bytes int64) bool {
 			return false
 		}
 	}
-	a.coming.Store(bytes)
+	a.coming.Store(coming)
 	b.expected.Add(bytes)
 	return true
 }

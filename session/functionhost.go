@@ -177,6 +177,11 @@ func (s *Session) rowsAheadBytes() int64 {
 	return min(s.client.Settings().WorkBytes, s.client.Settings().WorkspaceBytes/2, most)
 }
 
+// AdmitItems implements plpgsql.Host.
+func (h *functionHost) AdmitItems(count int) error {
+	return (&types.Meter{Memory: h.Session.start.Memory}).AdmitItems(count)
+}
+
 // Take implements plpgsql.Host.
 func (h *functionHost) Take(rows *plpgsql.Returned) error {
 	if h.take == nil {

@@ -345,6 +345,8 @@ func arrayFill(e *Env, v, lengths, lowers types.Value, bounded bool) (types.Valu
 	}
 	if count > types.ArrayItemsMax {
 		return types.Value{}, types.ArrayTooLarge()
+	} else if err := e.meter.AdmitItems(int(count)); err != nil {
+		return types.Value{}, err
 	}
 	result.Elems = make([]types.Value, count)
 	for i := range result.Elems {

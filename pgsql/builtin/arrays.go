@@ -1,6 +1,8 @@
 package builtin
 
 import (
+	"cmp"
+
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -15,7 +17,7 @@ func (e *Env) array(a *types.Array) (types.Value, error) {
 			return types.Value{}, types.ValueTooLarge()
 		}
 	}
-	if err := e.meter.Charge(size); err != nil {
+	if err := cmp.Or(e.meter.Charge(size), e.meter.Admit(size+2*len(a.Elems))); err != nil {
 		return types.Value{}, err
 	}
 	e.scratch = types.AppendArray(e.buffer(), a)

@@ -183,7 +183,7 @@ func arrayToText(e *Env, a []types.Value) (types.Value, error) {
 
 // splitText is string_to_array's: by a delimiter, into characters where it is
 // NULL, not at all where it is empty. Parts equal to nullText are NULL.
-func splitText(a []types.Value) ([]types.Value, error) {
+func splitText(meter *types.Meter, a []types.Value) ([]types.Value, error) {
 	s, delimiter := a[0].Bytes, a[1]
 	if len(s) == 0 {
 		return nil, nil
@@ -194,39 +194,29 @@ func splitText(a []types.Value) ([]types.Value, error) {
 		}
 		return types.TextBytes(b)
 	}
-	var parts []types.Value
-	switch {
-	case delimiter.IsNull():
-		for len(s) > 0 {
-			if len(parts) == types.ArrayItemsMax {
-				return nil, types.ArrayTooLarge()
-			}
-			_, n := utf8.DecodeRune(s)
-			parts = append(parts, part(s[:n]))
-			s = s[n:]
-		}
-		return parts, nil
-	case len(delimiter.Bytes) == 0:
+	count := bytes.Count(s, delimiter.Bytes) + 1
+	if delimiter.IsNull() {
+		count = utf8.RuneCount(s)
+	} else if len(delimiter.Bytes) == 0 {
 		return []types.Value{part(s)}, nil
 	}
-	for {
-		if len(parts) == types.ArrayItemsMax {
-			return nil, types.ArrayTooLarge()
-		}
-		i := bytes.Index(s, delimiter.Bytes)
-		if i < 0 {
-			return append(parts, part(s)), nil
-		}
-		parts = append(parts, part(s[:i]))
-		s = s[i+len(delimiter.Bytes):]
+	if count > types.ArrayItemsMax {
+		return nil, types.ArrayTooLarge()
+	} else if err := meter.AdmitItems(count); err != nil {
+		return nil, err
 	}
+	parts := make([]types.Value, 0, count)
+	for piece := range bytes.SplitSeq(s, delimiter.Bytes) {
+		parts = append(parts, part(piece))
+	}
+	return parts, nil
 }
 
 func textToArray(e *Env, a []types.Value) (types.Value, error) {
 	if a[0].IsNull() {
 		return types.Value{}, nil
 	}
-	parts, err := splitText(a)
+	parts, err := splitText(e.meter, a)
 	if err != nil {
 		return types.Value{}, err
 	}
@@ -234,11 +224,11 @@ func textToArray(e *Env, a []types.Value) (types.Value, error) {
 	return e.array(&array)
 }
 
-func textToTable(_ *Env, a []types.Value) (Rows, error) {
+func textToTable(e *Env, a []types.Value) (Rows, error) {
 	if a[0].IsNull() {
 		return &valueRows{}, nil
 	}
-	parts, err := splitText(a)
+	parts, err := splitText(e.meter, a)
 	return &valueRows{values: parts}, err
 }
 

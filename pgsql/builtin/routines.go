@@ -81,8 +81,8 @@ func (e *Env) chargeArguments(args []types.Value, strict, numeric bool) (skip bo
 		}
 		size += len(args[i].Bytes)
 	}
-	if size > longArgumentsBytes { // A function may unpack these, and an element takes far more in memory than in its array.
-		if err := e.meter.Admit(min(4*size, 2*types.ValueBytesMax)); err != nil {
+	if size > longArgumentsBytes {
+		if err := e.meter.AdmitUnpacking(args); err != nil {
 			return false, err
 		}
 	}

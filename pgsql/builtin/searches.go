@@ -218,7 +218,7 @@ func (s searcher) splitPart(a []types.Value) (types.Value, error) {
 // fields is splitText: it takes a text, the delimiter, and the text that stands for NULL.
 func (s searcher) fields(a []types.Value) (fields []types.Value, err error) {
 	if len(a[0].Bytes) == 0 || a[1].IsNull() {
-		fields, err = splitText(a[:2])
+		fields, err = splitText(s.env.meter, a[:2])
 	} else {
 		var pieces [][]byte
 		pieces, err = s.split(a[0].Bytes, a[1].Bytes)

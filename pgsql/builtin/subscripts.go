@@ -134,7 +134,7 @@ func arraySet(e *Env, a []types.Value) (types.Value, error) {
 		return types.Value{}, arraySubscriptError("wrong number of array subscripts")
 	}
 	if len(subscripts) == 1 {
-		if err := extend(&array, subscripts[0].Int64(), subscripts[0].Int64()); err != nil {
+		if err := e.extend(&array, subscripts[0].Int64(), subscripts[0].Int64()); err != nil {
 			return types.Value{}, err
 		}
 	}
@@ -151,12 +151,14 @@ func arraySet(e *Env, a []types.Value) (types.Value, error) {
 }
 
 // extend grows a one-dimensional array with NULLs to hold low to high.
-func extend(array *types.Array, low, high int64) error {
+func (e *Env) extend(array *types.Array, low, high int64) error {
 	d := &array.Dims[0]
 	before := max(int64(d.Lower)-low, 0)
 	after := max(high-(int64(d.Lower)+int64(d.Len)-1), 0)
 	if before+after+int64(d.Len) > types.ArrayItemsMax {
 		return pgerr.New(pgerr.ProgramLimitExceeded, "array size exceeds the maximum allowed (%d)", types.ArrayItemsMax)
+	} else if err := e.meter.AdmitItems(2 * int(before+after)); err != nil {
+		return err
 	}
 	if before > 0 {
 		array.Elems = append(make([]types.Value, before), array.Elems...)
@@ -188,7 +190,7 @@ func arraySetSlice(e *Env, a []types.Value) (types.Value, error) {
 	if len(bounds)/2 > len(array.Dims) {
 		return types.Value{}, arraySubscriptError("wrong number of array subscripts")
 	}
-	spans, err := assignmentSpans(&array, mask, bounds, created)
+	spans, err := e.assignmentSpans(&array, mask, bounds, created)
 	if err != nil {
 		return types.Value{}, err
 	}
@@ -213,7 +215,7 @@ func arraySetSlice(e *Env, a []types.Value) (types.Value, error) {
 	return e.array(&array)
 }
 
-func assignmentSpans(array *types.Array, mask int64, bounds []types.Value, created bool) ([]span, error) {
+func (e *Env) assignmentSpans(array *types.Array, mask int64, bounds []types.Value, created bool) ([]span, error) {
 	spans := make([]span, len(array.Dims))
 	for i := range array.Dims {
 		d := &array.Dims[i]
@@ -243,7 +245,7 @@ func assignmentSpans(array *types.Array, mask int64, bounds []types.Value, creat
 		case created:
 			*d = types.ArrayDim{Len: int32(high - low + 1), Lower: int32(low)}
 		case len(array.Dims) == 1:
-			if err := extend(array, low, high); err != nil {
+			if err := e.extend(array, low, high); err != nil {
 				return nil, err
 			}
 		case low < int64(d.Lower) || high > int64(d.Lower)+int64(d.Len)-1:

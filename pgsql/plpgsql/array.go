@@ -35,9 +35,11 @@ func (v *value) packed() *types.Value {
 }
 
 // touch counts a use of an element, and returns the array if it is unpacked now.
-func (v *value) touch() *unpacked {
+func (v *value) touch(host Host) *unpacked {
 	if v.touches++; v.array == nil && v.touches >= unpackAfter && !v.scalar.IsNull() {
-		if a, err := types.DecodeArray(v.scalar.Bytes); err == nil { // The packed form reports an error.
+		if a, err := decodeArray(host, v.scalar.Bytes); err != nil { // The packed form reports damage, and needs no memory.
+			v.touches = 0
+		} else {
 			v.array = &unpacked{Array: a}
 			for _, elem := range a.Elems {
 				v.array.bytes += len(elem.Bytes)
@@ -45,6 +47,33 @@ func (v *value) touch() *unpacked {
 		}
 	}
 	return v.array
+}
+
+// decodeArray is types.DecodeArray within the budget of memory.
+func decodeArray(host Host, stored []byte) (types.Array, error) {
+	if err := host.AdmitItems(types.GuessItems(stored)); err != nil {
+		return types.Array{}, err
+	}
+	return types.DecodeArray(stored)
+}
+
+// setItem is types.Array.Set within that budget.
+func setItem(host Host, a *types.Array, at []int32, x types.Value) error {
+	if len(a.Dims) == 1 {
+		offset := int(at[0]) - int(a.Dims[0].Lower)
+		if err := admitGrowth(host, a, max(offset+1, len(a.Elems)-offset)); err != nil {
+			return err
+		}
+	}
+	return a.Set(at, x)
+}
+
+// admitGrowth comes before an array gets a length. An array beyond the limit fails for that.
+func admitGrowth(host Host, a *types.Array, length int) error {
+	if length <= cap(a.Elems) || length > types.ArrayItemsMax {
+		return nil
+	}
+	return host.AdmitItems(length + length/4)
 }
 
 // offsetOf returns the place of an element among all, or -1 if the array has none at some subscripts.
@@ -63,9 +92,9 @@ func offsetOf(dims []types.ArrayDim, at []int32) (offset int) {
 }
 
 // element is a[i].
-func (v *value) element(at []int32) (none types.Value, err error) {
+func (v *value) element(host Host, at []int32) (none types.Value, err error) {
 	var a types.Array
-	if u := v.touch(); u != nil {
+	if u := v.touch(host); u != nil {
 		a = u.Array
 	} else if v.scalar.IsNull() {
 		return none, nil
@@ -77,7 +106,7 @@ func (v *value) element(at []int32) (none types.Value, err error) {
 			}
 		}
 		return none, r.Err()
-	} else if a, err = types.DecodeArray(v.scalar.Bytes); err != nil {
+	} else if a, err = decodeArray(host, v.scalar.Bytes); err != nil {
 		return none, err
 	}
 	if n := offsetOf(a.Dims, at); n >= 0 {
@@ -87,14 +116,14 @@ func (v *value) element(at []int32) (none types.Value, err error) {
 }
 
 // set is a[i] := x.
-func (u *unpacked) set(at []int32, x types.Value) error {
+func (u *unpacked) set(host Host, at []int32, x types.Value) error {
 	bytes := u.bytes + len(x.Bytes)
 	if n := offsetOf(u.Dims, at); n >= 0 {
 		bytes -= len(u.Elems[n].Bytes)
 	}
 	if bytes > types.ValueBytesMax {
 		return types.ValueTooLarge()
-	} else if err := u.Set(at, x); err != nil {
+	} else if err := setItem(host, &u.Array, at, x); err != nil {
 		return err
 	}
 	u.bytes, u.changed = bytes, true
@@ -178,7 +207,7 @@ func (c *call) appendTo(ctx context.Context, s *assign, p *prepared) (done bool,
 		to.touches = 0
 		return false, nil
 	}
-	u := to.touch()
+	u := to.touch(c.host)
 	if u == nil || len(u.Dims) != 1 {
 		to.touches %= unpackAfter
 		return false, nil
@@ -194,6 +223,9 @@ func (c *call) appendTo(ctx context.Context, s *assign, p *prepared) (done bool,
 		var tail types.Array
 		if *v, err = c.convert(*v, from, declared.typ); err == nil {
 			tail, err = types.DecodeArray(v.Bytes)
+		}
+		if err == nil {
+			err = admitGrowth(c.host, &u.Array, len(u.Elems)+len(tail.Elems))
 		}
 		if err != nil || len(tail.Dims) <= 1 && u.add(tail.Elems...) {
 			return true, c.explainAssignment(err, s.value)

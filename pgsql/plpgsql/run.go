@@ -36,6 +36,8 @@ type Host interface {
 	Overloads(name string) bool
 	// Room is how many bytes of a set's rows the function keeps. When they are more it hands them to Take.
 	Room() int64
+	// AdmitItems comes before a list of so many values is made.
+	AdmitItems(count int) error
 	// Take is given rows of a set before the function ends. Call returns the rest.
 	Take(rows *Returned) error
 

@@ -142,7 +142,7 @@ func (a *arguments) Null(number int) bool {
 
 // Element implements expr.Variables.
 func (a *arguments) Element(number int, subscripts []int32) (types.Value, error) {
-	return a.array(number).element(subscripts)
+	return a.array(number).element(a.call.host, subscripts)
 }
 
 // explain says in an error which SQL it is about: as the query that its position is in, or as a
@@ -506,8 +506,8 @@ func (c *call) setElement(ctx context.Context, to target, place *types.Value, t 
 	}
 	if of, declared := &c.values[to.variable], c.variables[to.variable]; declared.record || declared.check != nil {
 		of.array = nil // A change that a domain refuses is taken back, so only the scalar has it.
-	} else if u := of.touch(); u != nil {
-		return u.set(at, v)
+	} else if u := of.touch(c.host); u != nil {
+		return u.set(c.host, at, v)
 	}
 	if packed, ok := types.ReadPacked(place.Bytes); ok {
 		if changed, ok := packed.With(at, v); ok {
@@ -517,11 +517,11 @@ func (c *call) setElement(ctx context.Context, to target, place *types.Value, t 
 	}
 	var a types.Array
 	if !place.IsNull() {
-		if a, err = types.DecodeArray(place.Bytes); err != nil {
+		if a, err = decodeArray(c.host, place.Bytes); err != nil {
 			return err
 		}
 	}
-	if err := a.Set(at, v); err != nil {
+	if err := setItem(c.host, &a, at, v); err != nil {
 		return err
 	}
 	*place = a.Value()
@@ -620,7 +620,8 @@ func (c *call) dynamic(ctx context.Context, s *rowSource) (*expression, *Stateme
 	if text.IsNull() {
 		return nil, nil, nil, pgerr.New(pgerr.NullValueNotAllowed, "query string argument of EXECUTE is null")
 	}
-	e := &expression{kind: sqlStatement, shown: string(text.Bytes), text: string(text.Bytes)}
+	sql := string(text.Bytes)
+	e := &expression{kind: sqlStatement, shown: sql, text: sql}
 	raws, err := c.host.Options().Parse(e.text)
 	if err != nil {
 		return nil, nil, nil, c.explain(err, e)

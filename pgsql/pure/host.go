@@ -159,3 +159,6 @@ func (*host) Pin(string) (unpin func())                     { return func() {} }
 func (*host) Open(context.Context, string, *plpgsql.Statement, []types.Value, ast.CursorOptions) (string, error) {
 	return "", errImpure
 }
+
+// AdmitItems implements plpgsql.Host.
+func (h *host) AdmitItems(count int) error { return h.ctx.meter.AdmitItems(count) }

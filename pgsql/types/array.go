@@ -308,8 +308,8 @@ func (r *ArrayReader) dims(into []ArrayDim) ([]ArrayDim, error) {
 // DecodeArray reads a stored array. Its elements may alias blob.
 func DecodeArray(blob []byte) (Array, error) {
 	var a Array
-	if tail := len(blob) - 10; tail > 0 && blob[tail] == arrayEnd && blob[tail+1] == 1 { // a guess: it has one dimension
-		a.Elems = make([]Value, 0, min(int(binary.BigEndian.Uint32(blob[tail+2:])), tail, ArrayItemsMax))
+	if count := GuessItems(blob); count > 0 {
+		a.Elems = make([]Value, 0, count)
 	}
 	r := ReadArray(blob)
 	for r.Next() {
@@ -326,6 +326,20 @@ func DecodeArray(blob []byte) (Array, error) {
 		return Array{}, pgerr.New(pgerr.DataCorrupted, "stored array is damaged")
 	}
 	return a, nil
+}
+
+// GuessItems returns how many elements some bytes have if they end as a stored array does, and else 0.
+func GuessItems(blob []byte) int {
+	for dims := 1; dims <= arrayDimsMax; dims++ {
+		if tail := len(blob) - 2 - 8*dims; tail > 0 && blob[tail] == arrayEnd && int(blob[tail+1]) == dims {
+			count := 1
+			for i := range dims {
+				count = min(count*int(binary.BigEndian.Uint32(blob[tail+2+4*i:])), tail, ArrayItemsMax)
+			}
+			return count
+		}
+	}
+	return 0
 }
 
 // ItemCount multiplies the dimensions; no dimension may be empty.

@@ -60,6 +60,18 @@ func (m *Meter) Admit(size int) error {
 	return m.Memory.Admit(int64(size))
 }
 
+// AdmitItems comes before a list of so many values is made.
+func (m *Meter) AdmitItems(count int) error { return m.Admit(valueBytes * count) }
+
+// AdmitUnpacking comes before a function works on long values. It may copy them several times, and decode those that are arrays.
+func (m *Meter) AdmitUnpacking(values []Value) error {
+	bytes, items := 0, 0
+	for i := range values {
+		bytes, items = bytes+len(values[i].Bytes), items+GuessItems(values[i].Bytes)
+	}
+	return m.Admit(min(4*bytes, 2*ValueBytesMax) + valueBytes*items)
+}
+
 // Left returns what is left of the last portion; less than 0 after more work than that.
 func (m *Meter) Left() int64 { return m.left }
 

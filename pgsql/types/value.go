@@ -87,9 +87,11 @@ func (v Value) Identical(other Value) bool {
 	return v.Kind == other.Kind && (v.Kind == Text || v.num == other.num) && bytes.Equal(v.Bytes, other.Bytes)
 }
 
+// valueBytes is the size of a Value.
+const valueBytes = 40
+
 // Footprint is how many bytes of memory a row takes.
 func Footprint(row []Value) (size int64) {
-	const valueBytes = 40
 	for i := range row {
 		size += valueBytes + int64(len(row[i].Bytes))
 	}

@@ -29,3 +29,5 @@ SELECT length(regexp_replace(repeat('ab', 10000000), 'a', 'xx', 'g'))
 SELECT cardinality(xpath('//b', ('<a>' || repeat('<b/>', 4000000) || '</a>')::xml))
 DO $$ BEGIN EXECUTE 'SELECT 0 IN (1' || repeat(',1', 20000000) || ')'; END $$
 SELECT count(*) FROM doubled24
+SELECT count(*) FROM regexp_split_to_table(repeat('x,', 4000000), ',')
+DO $$ DECLARE a int[] := '{1}'; BEGIN a[4000000] := 1; END $$
