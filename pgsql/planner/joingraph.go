@@ -257,7 +257,7 @@ func (g *graph) addCondition(x *expr.Expr, items itemSet) {
 func (g *graph) restrictItems(x *expr.Expr, items itemSet) {
 	for n := range items.All() {
 		if it := g.items[n]; it.kind == exec.InnerJoin && x.Kind == expr.Or {
-			if own := restrictedBy(x, it.props().outputs, g.outputs.Without(it.props().outputs)); own != nil {
+			if own := g.p.restrictedBy(x, it.props().outputs, g.outputs.Without(it.props().outputs)); own != nil {
 				it.local = append(it.local, own)
 			}
 		}

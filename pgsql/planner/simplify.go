@@ -132,14 +132,14 @@ func factored(x *expr.Expr) []*expr.Expr {
 
 // restrictedBy returns what an OR over several relations says of the one with some slots alone, or nil. others has the slots of
 // the others.
-func restrictedBy(x *expr.Expr, own, others expr.Slots) *expr.Expr {
+func (p *planner) restrictedBy(x *expr.Expr, own, others expr.Slots) *expr.Expr {
 	if x.Kind != expr.Or || x.Volatile() || x.Costly() {
 		return nil
 	}
 	arms := make([]*expr.Expr, len(x.Args))
 	for i, arm := range x.Args {
 		parts, _ := split(expr.Conjuncts(arm), func(y *expr.Expr) bool {
-			return y.Reads().Meets(own) && !y.Reads().Meets(others) && expr.Leakproof(y, own) // so it raises no error that the OR would not
+			return y.Reads().Meets(own) && !y.Reads().Meets(others) && p.cannotFail(y, own) // so it raises no error that the OR would not
 		})
 		if parts == nil {
 			return nil

@@ -72,7 +72,7 @@ func (q *subquery) cost() float64 {
 }
 
 // orHashed has EXISTS turn to a hash table of all its rows once its runs have cost as much as that table. So it costs at most twice as much as
-// the better of the two. That needs a query which reads the outer row only in equalities of its WHERE.
+// the better of the two. That needs a query which reads the outer row only in equalities of its WHERE, and that fails for no other rows.
 func (q *subquery) orHashed(each *path) *path {
 	p := q.p
 	where, filters := q.rows.(*filter)
@@ -82,7 +82,9 @@ func (q *subquery) orHashed(each *path) *path {
 	}
 	local, correlated := split(where.quals, func(x *expr.Expr) bool { return x.Reads().Within(where.outputs) })
 	keys, others := hashKeysOf(correlated, expr.Slots{}, where.outputs)
-	if keys == nil || others != nil || slices.ContainsFunc(keys, func(k hashKey) bool { return !k.inner.Reads().Within(where.outputs) }) {
+	mayFail := func(x *expr.Expr) bool { return !p.cannotFail(x, where.outputs) }
+	if keys == nil || others != nil || slices.ContainsFunc(where.quals, mayFail) ||
+		slices.ContainsFunc(keys, func(k hashKey) bool { return !k.inner.Reads().Within(where.outputs) }) {
 		return each
 	}
 	all := undivided(p.best(newFilter(where.input, local), request{}))
