@@ -269,14 +269,11 @@ func (s *joinSearch) removable(join, outer *path, it *item) *path {
 func (s *joinSearch) joinRows(set *joined, it *item, on []*expr.Expr) float64 {
 	p, own := s.p, it.props().outputs
 	keys, others := hashKeysOf(on, set.outputs, own)
-	share, narrowest, smallest := 1.0, 1.0, rowsMax
-	for _, k := range keys {
-		one := p.equalityShare(k.outer, k.inner, min(set.rows, 1/equalShare), it.alone.rows)
-		share, narrowest = share*one, min(narrowest, one)
-		smallest = min(smallest, cmp.Or(p.factsOf(k.outer).rows, rowsMax), cmp.Or(p.factsOf(k.inner).rows, rowsMax))
-	}
-	if len(keys) > 1 { // the columns of a foreign key are not independent
-		share = max(share, min(narrowest, 1/smallest))
+	share := 1.0
+	for len(keys) > 0 {
+		var related []hashKey
+		related, keys = s.relatedKeys(keys)
+		share *= p.keysShare(related, set.rows, it.alone.rows)
 	}
 	matches := it.alone.rows * share * p.selectivity(others, set.outputs.Union(own))
 	switch it.kind {
@@ -288,6 +285,30 @@ func (s *joinSearch) joinRows(set *joined, it *item, on []*expr.Expr) float64 {
 		matches = max(1-matches, 0.1)
 	}
 	return min(max(set.rows*matches, 1), rowsMax)
+}
+
+// relatedKeys splits the first of some keys from the rest, with all that are tied to it by an outer item or an inner value.
+func (g *graph) relatedKeys(keys []hashKey) (related, rest []hashKey) {
+	related, rest = keys[:1:1], keys[1:]
+	for i := 0; i < len(related) && len(rest) > 0; i++ {
+		items := g.itemsOf(related[i].outer.Reads())
+		more, others := split(rest, func(k hashKey) bool {
+			return expr.Same(k.inner, related[i].inner) || g.itemsOf(k.outer.Reads()).Meets(items)
+		})
+		related, rest = append(related, more...), others
+	}
+	return related, rest
+}
+
+// keysShare estimates which share of all pairs of rows agree in such keys. These may be the columns of one foreign key, which are not independent.
+func (p *planner) keysShare(keys []hashKey, outerRows, innerRows float64) float64 {
+	share, narrowest, smallest := 1.0, 1.0, rowsMax
+	for _, k := range keys {
+		one := p.equalityShare(k.outer, k.inner, min(outerRows, 1/equalShare), innerRows)
+		share, narrowest = share*one, min(narrowest, one)
+		smallest = min(smallest, cmp.Or(p.factsOf(k.outer).rows, rowsMax), cmp.Or(p.factsOf(k.inner).rows, rowsMax))
+	}
+	return max(share, min(narrowest, 1/smallest))
 }
 
 func (p *planner) hashJoinsOff() bool { return p.Facts.Shuns(distribution.HashJoins) }
