@@ -274,3 +274,20 @@ func (g *graph) isImplied(x *expr.Expr) bool {
 		})
 	})
 }
+
+// ownOrder returns an order of the joined rows with the item's columns in the place of others that equal them in all these rows.
+func (it *item) ownOrder(order []sortKey) []sortKey {
+	own := it.props().outputs
+	for i, key := range order {
+		for _, c := range it.edges {
+			r, ok := comparisonOf(c.Expr, own)
+			if ok && expr.Same(r.values[0], key.x) && r.order.Collation == key.order.ForEquality().Collation &&
+				(hashKey{qual: c.Expr, outer: key.x, inner: r.operand}).merges() {
+				order = slices.Clone(order)
+				order[i].x = r.operand
+				break
+			}
+		}
+	}
+	return order
+}

@@ -184,7 +184,7 @@ func (s *joinSearch) candidates(set *joined) []int {
 func (s *joinSearch) begin(n int) *joined {
 	it := cmp.Or(s.items[n].unique, s.items[n])
 	set := &joined{items: expr.SlotsOf(expr.Slot(n)), outputs: it.props().outputs, rows: it.alone.rows, alone: it, cheapest: it.alone}
-	order := filteredAbove(orderWithin(s.req.order, s.outputs.Without(set.outputs)))
+	order := filteredAbove(orderWithin(it.ownOrder(s.req.order), s.outputs.Without(set.outputs)))
 	if len(order) > 0 && s.p.effort < effortMax || len(s.req.order) == 0 && s.fraction < 1 {
 		if t := s.pathOf(it, request{quals: it.local, order: order, rows: max(1, set.rows*s.fraction), repeated: s.repeated}); s.serves(t) {
 			set.wanted = t
