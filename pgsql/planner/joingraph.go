@@ -67,7 +67,7 @@ func (p *planner) planJoins(r relation, req request) *path {
 	g.spreadConstants()
 	g.distribute()
 	each, once := split(g.others, (*expr.Expr).Volatile)
-	if neverMet(once) {
+	if neverMet(once) || refuseNull(g.quals) {
 		return p.nothing(len(req.order))
 	}
 	return g.withTwins(p.gated(p.filtered(g.search(req), each, g.outputs), once))

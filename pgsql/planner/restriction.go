@@ -94,6 +94,11 @@ func (r *restriction) equates() bool { return r.op == expr.Equal || r.op == expr
 
 func (r *restriction) fixes() bool { return r.equates() && len(r.values) == 1 }
 
+// isAbout tells whether two restrictions compare the same operand in the same way.
+func (r restriction) isAbout(other restriction) bool {
+	return expr.Same(r.operand, other.operand) && r.order.Collation == other.order.Collation
+}
+
 // opposes tells whether two inequalities bound the same operand from both sides.
 func (r restriction) opposes(other restriction) bool {
 	return r.op&other.op&expr.NotEqual == 0 && expr.Same(r.operand, other.operand)
@@ -202,9 +207,21 @@ func (p *planner) restrictionsOf(quals []*expr.Expr, own expr.Slots) (all []rest
 	for _, x := range quals {
 		for _, y := range append(slices.Clip(p.boundsOf(x, own)), x) {
 			if r, ok := restrictionOf(y, own); ok {
-				all = append(all, r)
+				all = slices.Insert(all, p.placeAmong(all, r, own), r)
 			}
 		}
 	}
 	return all
+}
+
+// placeAmong puts a bound before one of the same side that leaves more rows, since a search takes the first. All else comes last.
+func (p *planner) placeAmong(earlier []restriction, r restriction, own expr.Slots) int {
+	if side := r.op & expr.NotEqual; (side == expr.Less || side == expr.Greater) && len(earlier) <= comparedMax {
+		for at, other := range earlier {
+			if other.op&expr.NotEqual == side && r.isAbout(other) && p.share(r.qual, own) < p.share(other.qual, own) {
+				return at
+			}
+		}
+	}
+	return len(earlier)
 }

@@ -79,9 +79,22 @@ type scan struct {
 
 func (s *scan) plan(p *planner, req request) *path {
 	defer func(outer *scan) { p.scanned = outer }(p.scanned)
-	if p.scanned, req.quals = s, withoutNullTests(p.simplified(req.quals), s.neverNull); neverMet(req.quals) {
+	p.scanned, req.quals = s, withoutNullTests(p.simplified(req.quals), s.neverNull)
+	needed := p.preconditions(req.quals, s.outputs)
+	if neverMet(req.quals) || neverMet(needed) || refuseNull(req.quals) {
 		return p.nothing(len(req.order))
 	}
+	t := s.cheapest(p, req)
+	if t.total > gatedCostMin {
+		return p.gated(t, needed)
+	}
+	return t
+}
+
+// gatedCostMin is the cost of a scan from which on its preconditions are worth an operator.
+const gatedCostMin = 200 * rowCost
+
+func (s *scan) cheapest(p *planner, req request) *path {
 	c := s.costing(p, req.quals)
 	best, restrictions := c.sequential(), p.restrictionsOf(req.quals, s.outputs)
 	if s.gone {
