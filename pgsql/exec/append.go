@@ -13,6 +13,8 @@ type Append struct {
 	// Prune, unless it is nil, appends the numbers of the inputs that may have rows for the values that parameters and outer
 	// rows have now.
 	Prune func(f *expr.Frame, numbers []int) []int
+	// NeedsFirst tells that the other inputs are not read if the first has no rows.
+	NeedsFirst bool
 }
 
 // appendedInputs are the inputs of an Append in a run. Each is opened when it is first needed.
@@ -49,6 +51,7 @@ type appended struct {
 	appendedInputs
 	at      int
 	current iterator
+	found   bool // any row
 }
 
 func (n *Append) open(r *Run) iterator {
@@ -57,17 +60,18 @@ func (n *Append) open(r *Run) iterator {
 
 func (it *appended) rewind() {
 	it.choose()
-	it.at, it.current = 0, nil
+	it.at, it.current, it.found = 0, nil, false
 }
 
 func (it *appended) next() bool {
 	for it.current == nil || !it.current.next() {
-		if it.at == len(it.numbers) {
+		if it.at == len(it.numbers) || it.NeedsFirst && it.at > 0 && !it.found {
 			return false
 		}
 		it.current = it.begin(it.numbers[it.at])
 		it.at++
 	}
+	it.found = true
 	return true
 }
 

@@ -14,6 +14,8 @@ type appended struct {
 	table      *tableEntry   // nil for UNION ALL
 	partitions *partitioning // nil unless the inputs are the partitions of a table
 	children   []*child      // nil unless the inputs are a table and those that inherit from it
+	// needed counts the first inputs without whose rows the others are of no use: one for EXCEPT, and both for INTERSECT.
+	needed int
 }
 
 // newAppended returns the rows of some inputs. columns are the slots that they share.
@@ -71,7 +73,9 @@ func (r *appended) path(p *planner, pruned pruning, req request, merges bool) *p
 	presorted := len(req.order) == 0
 	for _, n := range pruned.numbers {
 		in := p.best(r.inputs[n], req)
-		if in.empty {
+		if in.empty && n < r.needed {
+			return p.nothing(len(req.order))
+		} else if in.empty {
 			continue
 		}
 		if in.sorted < len(req.order) && !r.hasKeys(req.order) {
@@ -92,7 +96,9 @@ func (r *appended) path(p *planner, pruned pruning, req request, merges bool) *p
 	case len(inputs) == 1 && pruned.tests == nil:
 		return inputs[0]
 	}
-	if req.order == nil {
+	const fewer = 10 // times as many rows, for which it pays to do without workers
+	needsFirst := r.needed > 0 && fewer*inputs[0].rows < t.rows
+	if req.order == nil && !needsFirst {
 		t.division = divisionOfAll(inputs)
 	}
 	choosing := operatorCost * float64(len(inputs))
@@ -108,7 +114,7 @@ func (r *appended) path(p *planner, pruned pruning, req request, merges bool) *p
 			kind = "Merge Append"
 		}
 		s := p.newStep(kind, t)
-		node := exec.Append{Prune: pruned.compile(s)}
+		node := exec.Append{Prune: pruned.compile(s), NeedsFirst: needsFirst}
 		restore := p.keepingValues(r.outputs)
 		for _, in := range inputs {
 			member := in.build(need.Union(keys))

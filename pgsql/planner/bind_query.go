@@ -380,8 +380,11 @@ func (p *planner) bindSetOperation(q *tree.Query) (rows relation) {
 	marks, marked := p.newColumns(2, func(int) types.OID { return types.BoolOID })
 	counts, counted := p.newColumns(2, func(int) types.OID { return types.Int8OID })
 	slots = append(slots, marks...)
-	rows = newAppended(expr.SlotsOf(slots...), p.into(q, q.Left, slots, expr.True, expr.Null), p.into(q, q.Right, slots, expr.Null, expr.True))
-	groups := p.distinctRows(rows, p.keysOfColumns(q, columns), []*aggregateCall{{result: counted[0], args: marked[:1]}, {result: counted[1], args: marked[1:]}})
+	sides := newAppended(expr.SlotsOf(slots...), p.into(q, q.Left, slots, expr.True, expr.Null), p.into(q, q.Right, slots, expr.Null, expr.True))
+	if !sides.volatile {
+		sides.needed = map[ast.SetOp]int{ast.Except: 1, ast.Intersect: 2}[q.Op]
+	}
+	groups := p.distinctRows(sides, p.keysOfColumns(q, columns), []*aggregateCall{{result: counted[0], args: marked[:1]}, {result: counted[1], args: marked[1:]}})
 	return &copies{above(groups), groups, counts[0], counts[1], q.Op == ast.Intersect, q.All}
 }
 
