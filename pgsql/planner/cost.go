@@ -56,14 +56,18 @@ func (p *planner) costOf(xs ...*expr.Expr) (cost float64) {
 	return cost
 }
 
-// presortedRows is how many rows are taken to agree in the keys by which a path is sorted already.
+// presortedRows is how many rows are taken to agree in the keys by which a path is sorted already, without statistics.
 const presortedRows = 32
 
 // sortEstimate returns the estimates of a sort of a path, of which so many rows are wanted.
-func sortEstimate(in *path, wanted float64) path {
+func sortEstimate(in *path, order []sortKey, wanted float64) path {
 	batch := in.rows
 	if in.sorted > 0 {
 		batch = min(batch, max(presortedRows, math.Sqrt(in.rows)))
+		if values := order[0].values; values > 0 { // With few values the first may be a rare one, so statistics only lower the guess.
+			const skew = 2
+			batch = min(batch, skew*(1+in.rows/values))
+		}
 	}
 	held := batch
 	if wanted > 0 {

@@ -79,6 +79,7 @@ func (g *group) plan(p *planner, req request) *path {
 		req.rows /= p.selectivity(rest, g.outputs)
 	}
 	var best *path
+	perKey := float64(rowsPerKey)
 	mustSort := slices.ContainsFunc(g.calls, func(c *aggregateCall) bool { return c.order != nil }) ||
 		slices.ContainsFunc(g.keys, func(k sortKey) bool { return !k.order.Hashable() }) || p.Facts.Shuns(distribution.HashAggregates)
 	if !mustSort {
@@ -87,6 +88,7 @@ func (g *group) plan(p *planner, req request) *path {
 		const fewRows = 5
 		if mustSort = in.rows <= fewRows && g.calls == nil; !mustSort {
 			best = g.inStages(p, in, func(g *group, in *path) *path { return g.byHashing(p, in) })
+			perKey = min(perKey, 2*in.rows/best.rows)
 			best = g.inKeyOrder(p, best, req, rest == nil)
 		}
 	}
@@ -98,7 +100,7 @@ func (g *group) plan(p *planner, req request) *path {
 		}
 		keys, sorted = orderFor(keys, req.order)
 		if below.order = append(slices.Clip(keys), g.within...); sorted == len(req.order) {
-			below.rows = req.rows * rowsPerKey
+			below.rows = req.rows * perKey
 		}
 		// A sort loses the order of the rows within a group. A hash table keeps it, and is seldom slower.
 		if in := p.best(g.input, below); mustSort || in.sorted == len(below.order) || in.sorted > 0 && below.rows > 0 {
@@ -202,7 +204,7 @@ func (g *group) byHashing(p *planner, in *path) *path {
 	t := &path{rows: p.groups(expressionsOf(g.keys), in.rows)}
 	t.total = in.total + hashSetupCost + in.rows*(hashProbeCost+g.work(p)) + t.rows*hashBuildCost
 	if t.rows > hashedRowsMax {
-		t.total += sortEstimate(&path{rows: in.rows}, 0).total
+		t.total += sortEstimate(&path{rows: in.rows}, nil, 0).total
 	}
 	if t.startup = t.total - t.rows*rereadCost; g.calls == nil {
 		t.startup = in.startup + hashSetupCost

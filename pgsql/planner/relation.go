@@ -82,6 +82,8 @@ type sortKey struct {
 	filtered bool
 	// collation is that of the key if EXPLAIN names it, and else 0.
 	collation uint32
+	// values is how many the key has by the statistics, or 0. Only a sort sets it.
+	values float64
 }
 
 // path is one way to get the rows of a relation, with its estimates for one run.
@@ -109,7 +111,7 @@ func (req *request) price(t *path) float64 {
 	if t.sorted >= len(req.order) {
 		return t.costFor(req.rows)
 	}
-	sorted := sortEstimate(t, req.rows)
+	sorted := sortEstimate(t, req.order, req.rows)
 	return sorted.costFor(req.rows)
 }
 

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/exec"
@@ -50,6 +51,13 @@ func commonKeys(wanted, given []sortKey) (n int) {
 
 // ordered is best for a request whose order is a must. Its keys are columns of the relation.
 func (p *planner) ordered(r relation, req request) *path {
+	if len(req.order) > 1 {
+		req.order = slices.Clone(req.order)
+		first := &req.order[0]
+		if stats := p.factsOf(cmp.Or(p.computed[first.x.Slot], first.x)).stats; stats != nil {
+			first.values = stats.Distinct
+		}
+	}
 	below := req
 	if below.bound = expr.Discard; p.Facts.Shuns(distribution.Sorts) {
 		below.rows = 1 // a sort has to read all rows first, so this keeps sorts from being chosen
@@ -63,7 +71,7 @@ func (p *planner) sortedFor(in *path, req request) *path {
 		return in
 	}
 	in = p.gathered(in, request{})
-	t := new(sortEstimate(in, req.rows))
+	t := new(sortEstimate(in, req.order, req.rows))
 	t.sorted = len(req.order)
 	t.build = func(need expr.Slots) *step {
 		kind := "Sort"
