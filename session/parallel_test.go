@@ -45,7 +45,7 @@ func TestParallelQueries(t *testing.T) {
 	for _, c := range [][2]string{
 		{"SELECT id, level::text, at::text, md5(note) FROM reading", "Parallel Seq Scan"},
 		{"SELECT count(*), count(sensor), sum(sensor), avg(sensor), sum(id), avg(id), sum(amount), avg(amount * 2), min(note), max(level), bool_and(id > 0) FROM reading", "Partial Aggregate"},
-		{"SELECT count(*), sum(sensor), avg(id), avg(amount), max(note), bool_or(id > 0) FROM reading WHERE note LIKE '%x%'", "Finalize Aggregate"},
+		{"SELECT count(*), sum(sensor), avg(id), avg(amount), max(note), bool_or(id > 0) FROM reading WHERE note || id LIKE '%x%'", "Finalize Aggregate"},
 		{"SELECT sum(CASE sensor WHEN 1 THEN 'Infinity' ELSE amount END), sum(id * 20000000000), count(*) FILTER (WHERE sensor > 9) FROM reading", "Partial Aggregate"},
 		{"SELECT level, sensor, sum(amount), min(at) FROM reading GROUP BY 1, 2", "Partial HashAggregate"},
 		{"SELECT DISTINCT sensor FROM reading", "Gather"},

@@ -157,6 +157,7 @@ func (p *planner) groupsIn(of sampledTable, parts []*expr.Expr) float64 {
 type shareKey struct {
 	qual, other *expr.Expr
 	scanned     *scan
+	sampled     bool
 }
 
 // selectivity estimates which share of some rows meets all of some conditions. These rows have the slots own.
@@ -389,7 +390,7 @@ func (p *planner) byValues(c columnFacts, xs []*expr.Expr, share func([]types.Va
 // parameters for which so many times the estimate is of about the same magnitude.
 func (p *planner) figure(xs []*expr.Expr, times float64, estimate func([]types.Value) float64) (float64, bool) {
 	varies := slices.ContainsFunc(xs, hasParameter)
-	if varies && p.scanned != nil && p.scanned.table != p.scanned.Relation { // one plan serves all partitions
+	if varies && p.servesPartitions() {
 		return 0, false
 	}
 	compute := valuesOf(xs)
@@ -402,15 +403,24 @@ func (p *planner) figure(xs []*expr.Expr, times float64, estimate func([]types.V
 	}
 	figure := estimate(values)
 	if varies {
-		const fewRows = 16
-		magnitude := func(figure float64) int { return int(math.Log2(max(figure*times, fewRows)) / 2) }
-		planned := magnitude(figure)
+		planned := magnitude(figure * times)
 		p.assume(func(f *distribution.Facts) bool {
 			values, known := compute(f)
-			return !known || magnitude(estimate(values)) == planned
+			return !known || magnitude(estimate(values)*times) == planned
 		})
 	}
 	return figure, true
+}
+
+// magnitude is the same for numbers of rows that one plan serves.
+func magnitude(rows float64) int {
+	const fewRows = 16
+	return int(math.Log2(max(rows, fewRows)) / 2)
+}
+
+// servesPartitions tells whether the scan that is being planned is of a partition. Its plan has to hold for all values of the parameters.
+func (p *planner) servesPartitions() bool {
+	return p.scanned != nil && p.scanned.table != p.scanned.Relation
 }
 
 func hasParameter(x *expr.Expr) bool {

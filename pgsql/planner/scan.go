@@ -135,7 +135,7 @@ type scanCosting struct {
 
 func (s *scan) costing(p *planner, quals []*expr.Expr) *scanCosting {
 	rows, width := p.sizeOf(s.table)
-	c := &scanCosting{scan: s, p: p, quals: quals, rows: max(rows, tableRowsMin), width: width, result: max(1, rows*p.selectivity(quals, s.outputs))}
+	c := &scanCosting{scan: s, p: p, quals: quals, rows: max(rows, tableRowsMin), width: width, result: max(1, p.rowsMeeting(rows, quals, s.outputs))}
 	c.pages = c.rows * (min(width, pageBytes) + 16) / pageBytes
 	return c
 }

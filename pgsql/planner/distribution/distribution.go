@@ -106,6 +106,26 @@ type Column struct {
 
 func (c *Column) compare(a, b types.Value) int { return c.Order.Compare(c.Type, a, b) }
 
+// Meeting is the share of rows whose values pass a test. A guess counts where the bounds are too few to tell.
+func (c *Column) Meeting(guess float64, test func(types.Value) bool) (share float64) {
+	if c.Nulls > 0 && test(types.Value{}) {
+		share = c.Nulls
+	}
+	for i, v := range c.Common {
+		if test(v) {
+			share += c.Frequencies[i]
+		}
+	}
+	hits := 0.0
+	for _, v := range c.Bounds {
+		if test(v) {
+			hits++
+		}
+	}
+	tried := float64(len(c.Bounds) + 1)
+	return share + c.rest()*max(hits/tried, min(guess, 1/(2*tried)))
+}
+
 // rest is the share of rows with values that are not common.
 func (c *Column) rest() float64 {
 	share := 1 - c.Nulls
