@@ -19,7 +19,7 @@ func (f *functions) Query(sql string) (builtin.Result, error) {
 		if err != nil {
 			return nil, inBody(err, sql)
 		}
-		if sel, ok := st.Raw.Stmt.(*ast.SelectStmt); !ok || sel.Into != nil || sel.With.Changes() {
+		if sel, ok := st.Raw.Stmt.(*ast.SelectStmt); !ok || sel.HasInto() || sel.With.Changes() {
 			return nil, pgerr.New(pgerr.FeatureNotSupported, "only a query that changes nothing is allowed here")
 		}
 		result, err := h.Run(h.ctx, st, nil, 0)

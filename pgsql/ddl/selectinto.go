@@ -14,9 +14,8 @@ import (
 
 // SelectInto plans SELECT … INTO: CREATE TABLE AS with another spelling.
 func (d *Planner) SelectInto(s *ast.SelectStmt) *Change {
-	plain := *s
-	plain.Into = nil
-	return d.CreateTableAs(&ast.CreateTableAsStmt{Into: s.Into, Query: &plain})
+	into, plain := s.CutInto()
+	return d.CreateTableAs(&ast.CreateTableAsStmt{Into: into, Query: plain})
 }
 
 // CreateTableAs plans CREATE TABLE AS: the table of the query's columns, and an

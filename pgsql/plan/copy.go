@@ -83,7 +83,7 @@ func (a planner) copyQuery(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	a.names.Check(-1, err)
 	sel, ok := s.Query.(*ast.SelectStmt)
 	switch {
-	case ok && sel.Into != nil:
+	case ok && sel.HasInto():
 		a.failf(-1, pgerr.FeatureNotSupported, "COPY (SELECT INTO) is not supported")
 	case inner.Modify != nil && inner.Modify.rules == "DO INSTEAD NOTIFY":
 		a.failf(-1, pgerr.FeatureNotSupported, "COPY query must not be a utility command")

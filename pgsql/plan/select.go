@@ -11,7 +11,7 @@ import (
 
 // selectStatement plans a SELECT, VALUES or set operation.
 func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
-	if s.Into != nil {
+	if s.HasInto() {
 		st := a.schemaChange(a.ddl().SelectInto(s))
 		if st.Tag == "" {
 			st.Tag = "CREATE TABLE AS"
@@ -111,5 +111,5 @@ func resultColumn(t *tree.Target) Column {
 func isCreateAs(stmt ast.Stmt) bool {
 	query, isQuery := stmt.(*ast.SelectStmt)
 	_, creates := stmt.(*ast.CreateTableAsStmt)
-	return creates || isQuery && query.Into != nil
+	return creates || isQuery && query.HasInto()
 }

@@ -15,7 +15,8 @@ WITH w AS (UPDATE t SET s = 'b' WHERE id = 2 RETURNING s) SELECT * INTO changed 
 DO $$ DECLARE n int := 3; BEGIN CREATE TABLE third AS WITH w AS (DELETE FROM t WHERE id = n RETURNING id + n AS six) TABLE w; END $$;
 PREPARE taking (int) AS WITH w AS (DELETE FROM t WHERE id = $1 RETURNING id) TABLE w;
 CREATE TABLE fourth AS EXECUTE taking (4);
-SELECT * FROM bare, changed, third, fourth;
+SELECT 1 AS n INTO united UNION SELECT 7 EXCEPT SELECT 1;
+SELECT * FROM united, bare, changed, third, fourth;
 BEGIN;
 CREATE TEMP TABLE t ON COMMIT DROP AS WITH w AS (DELETE FROM t WHERE id > 7 RETURNING *) TABLE w;
 TABLE t;

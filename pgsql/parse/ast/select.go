@@ -354,3 +354,20 @@ func (*JoinExpr) tableExpr()         {}
 func (s LockStrength) String() string {
 	return [...]string{ForKeyShare: "FOR KEY SHARE", ForShare: "FOR SHARE", ForNoKeyUpdate: "FOR NO KEY UPDATE", ForUpdate: "FOR UPDATE"}[s]
 }
+
+// CutInto returns the INTO of a query, which a set operation has in its first branch, and the query without it. into is nil if there is none.
+func (s *SelectStmt) CutInto() (into *IntoClause, plain *SelectStmt) {
+	into, left := s.Into, s.Left
+	if left != nil {
+		into, left = left.CutInto()
+	}
+	if into == nil {
+		return nil, s
+	}
+	plain = new(*s)
+	plain.Into, plain.Left = nil, left
+	return into, plain
+}
+
+// HasInto tells whether it has one.
+func (s *SelectStmt) HasInto() bool { return s.Into != nil || s.Left != nil && s.Left.HasInto() }
