@@ -3,6 +3,7 @@ package builtin
 import (
 	"cmp"
 	"strings"
+	"time"
 
 	"polyreme/pgsql/types"
 )
@@ -143,15 +144,24 @@ func comparisonHolds(name string) func(int) bool {
 	return func(c int) bool { return c >= 0 }
 }
 
+// localTime is a result of localToUTC. The zero localTime is a right one, since a nil zone is UTC.
+type localTime struct {
+	zone       *time.Location
+	local, utc int64
+}
+
 // localToUTC reads a timestamp as local time in the session's time zone.
 // Infinities, and what is out of range, stay infinite.
 func localToUTC(e *Env, t int64) int64 {
 	if t == timeInfinity || t == timeMinusInfinity {
 		return t
+	} else if last := e.lastLocal; last.local == t && last.zone == e.Types.TimeZone {
+		return last.utc
 	}
 	v, err := types.Cast(types.TimestampOID, types.TimestamptzOID, -1, types.IntValue(t), true, &e.Types)
 	switch {
 	case err == nil:
+		e.lastLocal = localTime{e.Types.TimeZone, t, v.Int64()}
 		return v.Int64()
 	case t > 0:
 		return timeInfinity

@@ -69,6 +69,8 @@ type Env struct {
 	regexps  regexpCache
 	// ownTextConfig is the last that default_text_search_config has named. Begin and SetTypes forget it.
 	ownTextConfig foundTextConfig
+	// lastLocal serves a scan that compares all its rows with one date.
+	lastLocal localTime
 
 	templates
 }
