@@ -59,7 +59,8 @@ func candidates(e *Env, a []types.Value) (found inverted.Candidates, err error) 
 	if len(list) >= PostingsMax-1 {
 		return inverted.Everything(), nil
 	}
-	if found, err = q.Match(list, a[6].Int64(), e.meter); found.From.IsNull() {
+	const scanShare = 8
+	if found, err = q.Match(list, a[6].Int64(), scanShare, e.meter); found.From.IsNull() {
 		found.From = unfilled
 	}
 	return found, err

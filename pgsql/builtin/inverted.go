@@ -196,7 +196,8 @@ func (s *InvertedSearch) Candidates(e *Env, q inverted.Query, last int64, read f
 			return inverted.Everything(), nil
 		}
 	}
-	if found, err = q.Match(list, last, e.meter); found.From.IsNull() || !unfilled.IsNull() && unfilled.Int64() < found.From.Int64() {
+	const scanShare = 2
+	if found, err = q.Match(list, last, scanShare, e.meter); found.From.IsNull() || !unfilled.IsNull() && unfilled.Int64() < found.From.Int64() {
 		found.From = unfilled
 	}
 	return found, err

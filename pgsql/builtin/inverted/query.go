@@ -96,11 +96,8 @@ type Candidates struct {
 // Everything are all rows.
 func Everything() Candidates { return Candidates{From: types.IntValue(math.MinInt64)} }
 
-// scanShare says from which share of the rows on it is faster to read them all.
-const scanShare = 8
-
-// Match returns the rows that meet the query, in a table whose last rowid is given.
-func (q *Query) Match(postings []Posting, last int64, meter *types.Meter) (found Candidates, err error) {
+// Match returns the rows that meet the query, in a table whose last rowid is given. If more than one in scanShare do, it is faster to read all.
+func (q *Query) Match(postings []Posting, last int64, scanShare uint64, meter *types.Meter) (found Candidates, err error) {
 	if q.isEverything() {
 		return Everything(), nil
 	}
