@@ -340,7 +340,19 @@ func (p *planner) restrictionShare(r restriction) float64 {
 // arrayShare is for = ANY of an array, where one value has a share.
 func (p *planner) arrayShare(array *expr.Expr, c columnFacts, one float64) float64 {
 	rows := max(c.rows, 1/one)
-	if share, known := p.figure([]*expr.Expr{array}, rows, func(v []types.Value) float64 { return min(one*float64(expr.ElementCount(v[0])), 1) }); known {
+	if share, known := p.figure([]*expr.Expr{array}, rows, func(v []types.Value) float64 {
+		const estimatedMax = 16 // Each run with another array computes this again.
+		count, share := expr.ElementCount(v[0]), 0.0
+		if c.stats == nil || c.unique || count == 0 || count > estimatedMax || types.ElemOf(array.Type) != c.stats.Type {
+			return min(one*float64(count), 1)
+		}
+		for r := types.ReadArray(v[0].Bytes); r.Next(); {
+			if !r.Elem.IsNull() {
+				share += c.stats.Equal(r.Elem)
+			}
+		}
+		return min(share, 1)
+	}); known {
 		return share
 	}
 	return one * unknownValues
