@@ -102,7 +102,7 @@ func (s *scan) cheapest(p *planner, req request) *path {
 	}
 	if whole := c.byWholeIndex(func(i *catalog.Index) bool { return i.Clustered }); whole != nil {
 		best = whole // CLUSTER moves no rows, but a query then gets them in the order that it expects.
-	} else if p.firstLong(s.table) != 0 {
+	} else if p.firstLong(s.table) != 0 || c.missShare() > 0 && best.division == nil {
 		best = req.cheaper(best, c.byWholeIndex(descriptor.IsOrdered))
 	}
 	var searches []*search
