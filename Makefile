@@ -28,7 +28,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 LDFLAGS  := -s -w
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation isolation-15 apps hostile greedy hostile-states generated effects migrations failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-encryption bench-restart bench-micro pg-compare regress regress-15 regress-15-short docker clean setup setup-long
+.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation isolation-15 apps hostile greedy hostile-states generated effects migrations failover fuzz bench bench-large bench-backup bench-queries bench-cliffs bench-tpch bench-functions bench-collations bench-vectors bench-encryption bench-restart bench-micro pg-compare regress regress-15 regress-15-short docker clean setup setup-long
 
 build: ## the binary, static and stripped
 	go build -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -199,6 +199,9 @@ bench-large: build ## statements over whole tables beside PostgreSQL, with probe
 
 bench-queries: build ## reporting queries, and the queries and writes of applications, beside PostgreSQL
 	WAL_LEVEL=replica scripts/with-postgres.sh scripts/bench-queries.sh
+
+bench-cliffs: build ## generated queries that take over five times as long as at PostgreSQL (TIME=1h FROM=1000)
+	PG_VERSION=$(SUITE) WAL_LEVEL=replica scripts/with-postgres.sh scripts/bench-cliffs.sh -time $(or $(TIME),5m) -from $(or $(FROM),1)
 
 bench-tpch: build ## the 22 queries of TPC-H at scale 1, beside PostgreSQL
 	WAL_LEVEL=replica scripts/with-postgres.sh scripts/bench-queries.sh tpch
