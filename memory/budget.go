@@ -12,9 +12,9 @@ import (
 const (
 	spillMark  = 25 // of all holds, above which one spills if it can
 	holdMark   = 50 // of all holds, above which none grows
-	refuseMark = 60 // of the process after a collection, above which nothing is admitted
-	lookMark   = 75 // of the process, above which the garbage is collected
-	cancelMark = 80 // of the process after a collection, above which the largest client is canceled
+	refuseMark = 55 // of the process after a collection, above which nothing is admitted
+	lookMark   = 66 // of the process, above which the garbage is collected
+	cancelMark = 75 // of the process after a collection, above which the largest client is canceled
 )
 
 // Process is what a Budget measures.

@@ -39,13 +39,13 @@ func TestValuesAreAdmittedByMeasurement(t *testing.T) {
 	b := New(100*mb, process)
 	a, short := b.Open(nil), b.Open(nil)
 	for range 100 {
-		if err := a.Admit(10 * mb); err != nil || process.Used() > 75*mb {
+		if err := a.Admit(10 * mb); err != nil || process.Used() > 66*mb {
 			t.Fatalf("garbage of %d bytes: %v", process.garbage, err)
 		}
 		process.garbage += 10 * mb
 	}
 	for ; a.Admit(10*mb) == nil; process.live += 10 * mb {
-		if process.live > 75*mb {
+		if process.live > 66*mb {
 			t.Fatal("values that stay are never refused")
 		}
 	}

@@ -9,7 +9,7 @@
 //  3. Budget.Watch measures the process by the clock, and cancels the statement of the largest client when the process is still too large.
 //
 // Nobody is refused the first allowanceBytes of a hold or of a statement, so short statements go on beside greedy ones. COMMIT is exempt.
-// Apply and Raft have no account, and the guards leave them a fifth of the limit.
+// Apply and Raft have no account, and the guards leave them a quarter of the limit.
 //
 // A nil Budget and a nil Account refuse nothing.
 package memory

@@ -8,7 +8,7 @@ import (
 )
 
 // goMark is the percent of the limit under which Go's collector tries to keep the process.
-const goMark = 85
+const goMark = 75
 
 // ForProcess returns the budget of the running process. With a limit of 0 it takes what the system allows, and returns nil if the system does not tell.
 func ForProcess(limit int64) *Budget {
