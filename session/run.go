@@ -92,6 +92,9 @@ func (s *Session) write(ctx context.Context, p *portal, rowsMax int64, last bool
 	if err != nil {
 		s.leaveInvalidIndex(ctx, p, err)
 	}
+	if err != nil || p.Plan.Fill != nil {
+		p.Close() // The rows of its calls may be in temporary files.
+	}
 
 	switch {
 	case err != nil || later:
